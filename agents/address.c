@@ -11,7 +11,7 @@
 /* An action says a line or two, which Pacemaker takes from stderr into its log: to load libqb would take longer than all the rest. */
 const struct log_module *log_module_load(void)
 {
-	return NULL;
+	return nullptr;
 }
 
 int main(int argc, char **argv)

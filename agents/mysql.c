@@ -14,12 +14,12 @@
 #endif
 
 /* OpenSSL would take its tables apart first, once a second. A sanitizer looks for leaks then. */
-static _Noreturn void leave(int code)
+[[noreturn]] static void leave(int code)
 {
 #ifdef __SANITIZE_ADDRESS__
 	exit(code);
 #else
-	fflush(NULL);
+	fflush(nullptr);
 	_Exit(code);
 #endif
 }

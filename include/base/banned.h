@@ -5,8 +5,7 @@
  * reads as 0, and 0 is an answer. sleep: blocks past a deadline; clock_pause_ms() knows about those.
  *
  * Macros, and not "#pragma GCC poison": <mysql.h> of MariaDB has strcpy() in macros that nobody uses. */
-#ifndef SYSTOLE_BASE_BANNED_H
-#define SYSTOLE_BASE_BANNED_H
+#pragma once
 
 #include "config.h"
 
@@ -47,5 +46,3 @@
 #define atof(...) banned_call_to_atof
 #define sleep(...) banned_call_to_sleep
 #define usleep(...) banned_call_to_usleep
-
-#endif

@@ -2,8 +2,7 @@
  *
  * A function that can fail returns 0, or -1 with the error filled in; outputs named ret_ are untouched on failure.
  * The sentence is written where the failure is seen, wrapped on the way up, and printed once, by main(). */
-#ifndef SYSTOLE_BASE_ERROR_H
-#define SYSTOLE_BASE_ERROR_H
+#pragma once
 
 /* Exit codes of the OCF Resource Agent API 1.1; 190 and 191 are Pacemaker's degraded codes. */
 enum ocf_code {
@@ -38,5 +37,3 @@ int error_remedy(struct error *err, const char *remedy);
 
 /* Puts "<fmt>: " in front of the sentence that is there; keeps the code; returns -1. */
 int error_wrap(struct error *err, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-
-#endif

@@ -1,8 +1,6 @@
 /* parse.h - text from outside (environment, server, attributes, files) becomes values, or is refused. Nothing here guesses. */
-#ifndef SYSTOLE_BASE_PARSE_H
-#define SYSTOLE_BASE_PARSE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -41,5 +39,3 @@ struct fields {
 bool fields_parse(const char *line, struct fields *ret_fields);	      /* ret_fields: overwritten, to be cleared by the caller */
 const char *fields_get(const struct fields *fields, const char *key); /* NULL: not there */
 void fields_clear(struct fields *fields);
-
-#endif

@@ -1,8 +1,7 @@
 /* server_error.h - takes the values of rows out of a server's error, so that it can go into crm_mon, logs and mail.
  *
  * Servers quote values without escaping them, so the end of a value cannot be found. An error is cut where the first one may begin. */
-#ifndef SYSTOLE_BASE_SERVER_ERROR_H
-#define SYSTOLE_BASE_SERVER_ERROR_H
+#pragma once
 
 #include <stddef.h>
 
@@ -13,5 +12,3 @@ char *server_error_without_values(const char *error);
 char *server_message_without_values(unsigned int number, const char *message);
 /* Returns the length of a statement's beginning that names its table, and has no values yet. */
 size_t statement_head_length(const char *statement);
-
-#endif

@@ -1,13 +1,11 @@
 /* str.h - strings that are owned by one pointer, growing buffers, cleanup attributes. Out of memory aborts: no caller can do better. */
-#ifndef SYSTOLE_BASE_STR_H
-#define SYSTOLE_BASE_STR_H
+#pragma once
 
-#include <stdbool.h>
+#include <stdcountof.h>
 #include <stddef.h>
 
 #define _cleanup_(f) __attribute__((cleanup(f), unused))
 #define _cleanup_free_ _cleanup_(str_freep)
-#define ARRAY_LENGTH(a) (sizeof(a) / sizeof((a)[0]))
 
 void *mem_alloc(size_t size);			    /* zeroed */
 void *mem_grow(void *p, size_t count, size_t size); /* realloc of count * size, overflow checked */
@@ -39,5 +37,3 @@ void strbuf_addf(struct strbuf *b, const char *fmt, ...) __attribute__((format(p
 char *strbuf_take(struct strbuf *b); /* the caller owns the text ("" if nothing was added); the buffer is empty again */
 void strbuf_clear(struct strbuf *b);
 #define _cleanup_strbuf_ _cleanup_(strbuf_clear)
-
-#endif

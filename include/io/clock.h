@@ -1,9 +1,7 @@
 /* clock.h - the only clock: monotonic milliseconds, and a bounded pause. Wall time is for file names, log lines and what Pacemaker says in it. */
-#ifndef SYSTOLE_IO_CLOCK_H
-#define SYSTOLE_IO_CLOCK_H
+#pragma once
 
 #include <semaphore.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 uint64_t clock_now_ms(void);			   /* CLOCK_MONOTONIC */
@@ -18,5 +16,3 @@ uint64_t clock_parse(const char *text);
 void clock_stamp(char buf[static 17]);
 /* "2026-12-22 03:07:00.123", local time, for the lines of a trace. */
 void clock_local(char buf[static 24]);
-
-#endif

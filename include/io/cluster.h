@@ -3,10 +3,8 @@
  * The code that links with Pacemaker's libraries is a module, loaded at the first call that needs it: loading costs 3 ms, more than a whole
  * quiet monitor. It runs in a child process of the agent, because the libraries' own calls can block for ever, abort and log where they
  * like: at the deadline the child is killed, and the next call starts a new one. Not answered is an error (or UNKNOWN), never "no". */
-#ifndef SYSTOLE_IO_CLUSTER_H
-#define SYSTOLE_IO_CLUSTER_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -65,9 +63,9 @@ void cluster_begin(bool quorum);
 void cluster_keep_module(void);
 
 /* The attribute of every node that has it. Nodes without it are not listed. */
-int cluster_attr_query(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_attr_query(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err);
 /* The same of what an administrator has given to the nodes for good: it is in the CIB's configuration, and survives a boot. */
-int cluster_attr_permanent(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_attr_permanent(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err);
 /* What the CIB's configuration says of the clone around a primitive. */
 struct cluster_clone {
 	uint64_t instances; /* that there should be: what clone-max says, or the nodes that may run it; 0: it cannot be told */
@@ -84,7 +82,7 @@ struct cluster_clone {
 	char *addresses;    /* like `led`, of all addresses in the CIB */
 	char *lost;	    /* like `led`, of the nodes that `systole force-quorum` has declared lost */
 };
-int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
 static inline void cluster_clone_clear(struct cluster_clone *clone)
 {
 	free(clone->loose);
@@ -97,44 +95,43 @@ static inline void cluster_clone_clear(struct cluster_clone *clone)
 }
 /* The local node's attribute; value NULL deletes it. Success: a query on this node has seen the new value. Failure does not mean that
  * nothing happened: what a hanging cluster was told before the deadline it may do when it wakes up. */
-int cluster_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err);
 /* Sets a private attribute of any node, and does not wait to see it. It then outlives the local node. */
-int cluster_attr_give(const char *node, const char *name, const char *value, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_attr_give(const char *node, const char *name, const char *value, uint64_t deadline_ms, struct error *err);
 /* The local node's promotion score of the resource (attribute master-<resource>); NULL text deletes. Reads first, writes only a change. */
-int cluster_score_set(const char *resource, const char *score, uint64_t deadline_ms, struct error *err);
-int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_ms, struct error *err); /* *ret_score NULL: no score */
+[[nodiscard]] int cluster_score_set(const char *resource, const char *score, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_ms,
+				    struct error *err); /* *ret_score NULL: no score */
 /* The CIB that wins when partitions merge, or a node with a newer one returns, may lack the score, and the attribute manager does not notice
  * (seen with 3.0.3). If so it writes all of them again. node: the local one's name. */
-int cluster_score_mend(const char *resource, const char *node, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_score_mend(const char *resource, const char *node, uint64_t deadline_ms, struct error *err);
 /* Whether Pacemaker is to act on this primitive, by its meta attributes, those of the resources around it, or their defaults: *ret_managed is
  * false when an administrator has said that he does it himself, or has just switched maintenance on, for all or for this node, which ends the
  * recurring monitors a moment later. With node NULL, the maintenance of single nodes does not count.
  * Where Pacemaker does not run, by the configuration that it has stored. */
-int cluster_managed(const char *resource, const char *node, bool *ret_managed, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_managed(const char *resource, const char *node, bool *ret_managed, uint64_t deadline_ms, struct error *err);
 /* Corosync itself is asked. Never fails: what cannot be known is QUORUM_UNKNOWN. */
 enum quorum cluster_quorum(uint64_t deadline_ms);
 /* All nodes with Corosync that Pacemaker has ever seen, and what the CIB says of them now, also of the resource (or NULL) there. */
-int cluster_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, uint64_t deadline_ms, struct error *err);
 /* This node's name, and its id in Corosync (0: it has none). The caller frees. */
-int cluster_node_local(char **ret_name, uint64_t *ret_id, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_node_local(char **ret_name, uint64_t *ret_id, uint64_t deadline_ms, struct error *err);
 /* A cluster property, in a set of its own and of the same name; `cibadmin --query --scope crm_config` shows it. Written only when it changes:
  * every write makes the scheduler calculate anew. Not while a node joins: that is an error. The CIB that wins when partitions merge may be
  * the older one: it carries, it proves nothing. */
-int cluster_property_get(const char *name, char **ret_value, uint64_t deadline_ms, struct error *err);
-int cluster_property_set(const char *name, const char *value, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_property_get(const char *name, char **ret_value, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_property_set(const char *name, const char *value, uint64_t deadline_ms, struct error *err);
 /* Fails while a node joins: the configuration must not be changed then. */
-int cluster_nobody_joins(uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_nobody_joins(uint64_t deadline_ms, struct error *err);
 /* The whole CIB, as `cibadmin --query` prints it, without a process that loads the same libraries once more. The caller frees. */
-int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err);
 /* The last actions of all other resources, as core/report/awaited.h reads them. The caller frees. */
-int cluster_other_actions(const char *resource, char **ret_text, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_other_actions(const char *resource, char **ret_text, uint64_t deadline_ms, struct error *err);
 /* Reads Corosync's keys or statistics that match a pattern with `*`, as corosync-cmapctl prints them. The caller frees. */
-int cluster_keys(const char *pattern, char **ret_text, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int cluster_keys(const char *pattern, char **ret_text, uint64_t deadline_ms, struct error *err);
 
 const char *attr_values_get(const struct attr_values *values, const char *node); /* NULL: the node has none */
 void attr_values_clear(struct attr_values *values);
 void cluster_nodes_clear(struct cluster_nodes *nodes);
 /* Disconnects; harmless when nothing was opened. */
 void cluster_close(void);
-
-#endif

@@ -1,6 +1,5 @@
 /* cluster_group.h - Corosync's process groups as a lock. Only the command systole links with this. */
-#ifndef SYSTOLE_IO_CLUSTER_GROUP_H
-#define SYSTOLE_IO_CLUSTER_GROUP_H
+#pragma once
 
 #include <stdint.h>
 
@@ -11,6 +10,4 @@
 
 /* Joins the group and stays only if it was empty, and then also joins the group `label`. Corosync orders all joins, so one of several callers
  * succeeds. Both memberships last until the process ends or calls this again. It blocks while Corosync is frozen. */
-int cluster_group_claim(const char *group, const char *label, uint64_t deadline_ms, struct error *err);
-
-#endif
+[[nodiscard]] int cluster_group_claim(const char *group, const char *label, uint64_t deadline_ms, struct error *err);

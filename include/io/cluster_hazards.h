@@ -2,11 +2,9 @@
  *
  * The agent and `systole check` use this one table. What is merely slow is advice, and stands in cli/rules. It only reads texts. It is
  * linked into cluster.so and into the command, because the agent itself does not load libxml2. */
-#ifndef SYSTOLE_IO_CLUSTER_HAZARDS_H
-#define SYSTOLE_IO_CLUSTER_HAZARDS_H
+#pragma once
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* XPath conditions. The last two are of an element op: it is not disabled, and it runs on an instance that is not promoted. */
@@ -57,5 +55,3 @@ bool pair_ignores_quorum(const struct hazard_sources *sources);
 bool monitor_is_configured(xmlNode *primitive, bool of_primary);
 /* Returns an interval that no monitor of the primitive has yet: the recommended one for that role, if it is free. */
 const char *monitor_free_interval(xmlNode *primitive, bool of_primary);
-
-#endif

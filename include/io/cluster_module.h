@@ -1,8 +1,7 @@
 /* cluster_module.h - what src/io/cluster/cluster.c asks of the module cluster.so, the only code that links with Pacemaker's and Corosync's
  * libraries. The module is built against one version of them and is replaced together with the agent; it never outlives a call's failure
  * with a half-open connection, and it knows no deadlines: it runs in a process that is killed when it is late. */
-#ifndef SYSTOLE_IO_CLUSTER_MODULE_H
-#define SYSTOLE_IO_CLUSTER_MODULE_H
+#pragma once
 
 #include "io/cluster.h"
 #include "io/module.h"
@@ -46,5 +45,3 @@ struct cluster_module {
 };
 
 extern const struct cluster_module systole_cluster_module;
-
-#endif

@@ -1,6 +1,5 @@
 /* cluster_purge.h - has Pacemaker's controllers forget a node. It is for commands: the agent never changes who is a member. */
-#ifndef SYSTOLE_IO_CLUSTER_PURGE_H
-#define SYSTOLE_IO_CLUSTER_PURGE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -8,6 +7,4 @@
 
 /* Returns when this node's controller has read the request, which it passes on to all. `crm_node --remove` does not wait for that, so on a
  * busy machine its request is nearly always dropped. */
-int cluster_node_purge(const char *name, uint64_t deadline_ms, struct error *err);
-
-#endif
+[[nodiscard]] int cluster_node_purge(const char *name, uint64_t deadline_ms, struct error *err);

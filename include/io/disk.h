@@ -1,8 +1,6 @@
 /* disk.h - whether a disk takes a small write, and what it does meanwhile. Nothing of that write is left. */
-#ifndef SYSTOLE_IO_DISK_H
-#define SYSTOLE_IO_DISK_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -24,5 +22,3 @@ bool disk_awaited(void);
  * EOPNOTSUPP: this file system has no such files. May hang for as long as the disk does, and cannot be killed then. Changes what user the process is
  * while it lasts: for one that does nothing else. */
 int disk_try(const char *directory, uid_t uid, gid_t gid);
-
-#endif

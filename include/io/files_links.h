@@ -1,7 +1,6 @@
 /* files_links.h - resolves the paths at which root changes something. The server's user can put a link in the place of any entry of its
  * directories. So a link of another user, in a directory that is not root's alone, is followed only to a directory of that same user. */
-#ifndef SYSTOLE_IO_FILES_LINKS_H
-#define SYSTOLE_IO_FILES_LINKS_H
+#pragma once
 
 #include <stdio.h>
 #include <sys/types.h>
@@ -19,15 +18,13 @@ int path_link(const char *path, const char *second);
 /* Returns the text for an errno of these functions. */
 const char *path_strerror(int number);
 /* Changes the owner of a directory. */
-int dir_give(const char *path, uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int dir_give(const char *path, uid_t uid, gid_t gid, struct error *err);
 /* Gives a directory the SELinux label of `model`, if that has one. What is made in it afterwards inherits the label. A failure is only
  * logged, because the policy may not be enforced. */
 void dir_label_copy(const char *path, const char *model);
 /* Creates a file that only this user can read, in place of any old one, and opens it for writing and reading; NULL on error. */
 FILE *file_create_for(const char *path, uid_t uid, gid_t gid, struct error *err);
 /* Closes such a file, unless *file is NULL, and fails if any write has failed. */
-int file_close_checked(FILE **file, const char *path, struct error *err);
+[[nodiscard]] int file_close_checked(FILE **file, const char *path, struct error *err);
 /* Creates such a file with these bytes. */
-int file_write_for(const char *path, const void *bytes, size_t size, uid_t uid, gid_t gid, struct error *err);
-
-#endif
+[[nodiscard]] int file_write_for(const char *path, const void *bytes, size_t size, uid_t uid, gid_t gid, struct error *err);

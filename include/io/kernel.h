@@ -1,9 +1,7 @@
 /* kernel.h - the system calls that are newer than Linux 4.18 and glibc 2.28, the oldest that Systole runs on. It allocates nothing, so all of it
  * may be called between fork and exec. */
-#ifndef SYSTOLE_IO_KERNEL_H
-#define SYSTOLE_IO_KERNEL_H
+#pragma once
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Closes the descriptors from first to last, on every kernel. False: some may still be open. */
@@ -16,5 +14,3 @@ int kernel_pidfd_getfd(int pidfd, int fd);
 
 /* Tells whether the processor has instructions for CRC-32C. */
 bool kernel_has_crc32c(void);
-
-#endif

@@ -1,6 +1,5 @@
 /* kernel_account.h - gives up root before a process reads what a stranger sends. A process that is not root stays what it is. */
-#ifndef SYSTOLE_IO_KERNEL_ACCOUNT_H
-#define SYSTOLE_IO_KERNEL_ACCOUNT_H
+#pragma once
 
 #include <sys/types.h>
 
@@ -9,9 +8,7 @@
 #define NOBODY_ID 65534 /* the kernel's, as a user and as a group */
 
 /* Makes this process one of that account, for good. It keeps what it has open, and still ends with its parent if it did before. */
-int kernel_become(uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int kernel_become(uid_t uid, gid_t gid, struct error *err);
 /* The same, and it can read the same files, but its sockets are of the group NOBODY_ID. That tells them from the account's own. */
-int kernel_become_guest(uid_t uid, gid_t gid, struct error *err);
-int kernel_become_nobody(struct error *err);
-
-#endif
+[[nodiscard]] int kernel_become_guest(uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int kernel_become_nobody(struct error *err);

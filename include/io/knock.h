@@ -1,6 +1,5 @@
 /* knock.h - whether packets get to a port of another machine and back. Nothing is said there. */
-#ifndef SYSTOLE_IO_KNOCK_H
-#define SYSTOLE_IO_KNOCK_H
+#pragma once
 
 #include <stdint.h>
 
@@ -8,8 +7,6 @@
 #include "base/str.h"
 
 /* 0: the machine has answered, be it that nobody listens there. */
-int knock(const char *host, const char *port, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int knock(const char *host, const char *port, uint64_t deadline_ms, struct error *err);
 /* Appends the numeric addresses of a host, each followed by a blank. It appends nothing if the name is not resolved in time. */
 void host_addresses_add(struct strbuf *list, const char *host, uint64_t deadline_ms);
-
-#endif

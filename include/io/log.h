@@ -3,10 +3,7 @@
  *
  * A message is always one line, whatever text a server or a tool put into it: Pacemaker reads our stderr line by line, and a line break
  * in a foreign text could forge an exit reason. */
-#ifndef SYSTOLE_IO_LOG_H
-#define SYSTOLE_IO_LOG_H
-
-#include <stdbool.h>
+#pragma once
 
 enum log_level {
 	LOG_LEVEL_ERROR,
@@ -34,5 +31,3 @@ bool log_traces(void); /* there is a trace file */
 /* For the macros above. */
 void log_line(enum log_level level, const char *file, unsigned int line, const char *function, const char *fmt, ...)
     __attribute__((format(printf, 5, 6)));
-
-#endif

@@ -1,8 +1,7 @@
 /* log_module.h - what src/io/log/log.c asks of the module log.so, the only code that links with libqb. libqb brings systemd's and five
  * compression and cipher libraries along: loading them costs half of a quiet monitor, which logs nothing. So the module is loaded with the
  * first line. It never decides what is logged. */
-#ifndef SYSTOLE_IO_LOG_MODULE_H
-#define SYSTOLE_IO_LOG_MODULE_H
+#pragma once
 
 #include "io/log.h"
 #include "io/module.h"
@@ -24,5 +23,3 @@ extern const struct log_module systole_log_module;
 
 /* NULL when there is none: then lines go to stderr all the same. In a file of its own, so that a test can put another in its place. */
 const struct log_module *log_module_load(void);
-
-#endif

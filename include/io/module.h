@@ -1,7 +1,6 @@
 /* module.h - parts of the agent that bring large libraries along, and are loaded by the actions that need them. Each is a file,
  * SYSTOLE_MODULEDIR/NAME.so, that exports one symbol: a struct which begins with a module_head. */
-#ifndef SYSTOLE_IO_MODULE_H
-#define SYSTOLE_IO_MODULE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -25,5 +24,3 @@ int module_open(const char *name);
 /* The module's struct, for the rest of this process; NULL, with the sentence in err, when it cannot be loaded or belongs to another version,
  * and stays so. kept: a descriptor of module_open(), which is tried first; -1: none. */
 const void *module_load(const char *name, int kept, const char *symbol, const struct module_head *wanted, struct error *err);
-
-#endif

@@ -1,6 +1,5 @@
 /* net_packets.h - raw TCP packets, datagrams and address events. No call blocks unless told to. Opening returns -1 on failure, with errno. */
-#ifndef SYSTOLE_IO_NET_PACKETS_H
-#define SYSTOLE_IO_NET_PACKETS_H
+#pragma once
 
 #include "core/clients/packet.h"
 
@@ -24,5 +23,3 @@ void net_packet_send(int fd, const struct packet *packet);
 int net_datagrams_open(uint16_t port);
 void net_datagram_send(int fd, const struct ip *to, uint16_t port, const struct datagram *datagram);
 bool net_datagram_read(int fd, struct datagram *ret);
-
-#endif

@@ -3,10 +3,8 @@
  *
  * The rules are in an nftables table that belongs to a netlink socket, its *owner*. No other socket can change that table, `nft flush
  * ruleset` leaves it alone, and it ends when the owner is closed. That needs Linux 5.12. */
-#ifndef SYSTOLE_IO_NET_QUEUE_H
-#define SYSTOLE_IO_NET_QUEUE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -22,9 +20,9 @@ struct queue_rules {
 
 /* Replaces the table's rules in one step. They queue each SYN, and each segment with data, of IPv4 and IPv6.
  * They spare the user's guests (kernel_become_guest), so that a probe of the source does not depend on the queue. */
-int net_queue_rules_set(int owner, const struct queue_rules *rules, struct error *err);
+[[nodiscard]] int net_queue_rules_set(int owner, const struct queue_rules *rules, struct error *err);
 /* Removes the table, if it is there. */
-int net_queue_rules_remove(int owner, const char *table, struct error *err);
+[[nodiscard]] int net_queue_rules_remove(int owner, const char *table, struct error *err);
 
 /* A queue's listener. Its packets are numbered in the order of their arrival. */
 struct net_queue {
@@ -36,10 +34,8 @@ struct net_queue {
 };
 
 /* Becomes the listener of a queue. Fails while it has another one. The caller closes ret->fd, which drops what is queued. */
-int net_queue_open(uint16_t number, struct net_queue *ret, struct error *err);
+[[nodiscard]] int net_queue_open(uint16_t number, struct net_queue *ret, struct error *err);
 /* Takes note of the packets that have arrived, without waiting. They stay in the kernel. */
-int net_queue_take(struct net_queue *queue, struct error *err);
+[[nodiscard]] int net_queue_take(struct net_queue *queue, struct error *err);
 /* Lets all packets go that were taken. */
-int net_queue_release(struct net_queue *queue, struct error *err);
-
-#endif
+[[nodiscard]] int net_queue_release(struct net_queue *queue, struct error *err);

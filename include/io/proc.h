@@ -1,9 +1,7 @@
 /* proc.h - the one door to processes: bounded helpers, the server, the detached worker. A process is named by pid and start time,
  * so a reused pid is never taken for it, and a zombie counts as dead. It never signals what it has not identified. */
-#ifndef SYSTOLE_IO_PROC_H
-#define SYSTOLE_IO_PROC_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -39,15 +37,15 @@ bool proc_is_killed(const struct proc *proc);
 bool proc_delayed_ms(const struct proc *proc, uint64_t *ret_ms);
 /* The same of all its threads together; and whether one of them waits for a disk now. */
 bool proc_held_up(const struct proc *proc, uint64_t *ret_starved_ms, bool *ret_by_disk);
-int proc_usage(const struct proc *proc, struct proc_usage *ret, struct error *err);
+[[nodiscard]] int proc_usage(const struct proc *proc, struct proc_usage *ret, struct error *err);
 /* The process with this pid, now. -1 when there is none. */
-int proc_of_pid(pid_t pid, struct proc *ret, struct error *err);
+[[nodiscard]] int proc_of_pid(pid_t pid, struct proc *ret, struct error *err);
 /* True when the process's working directory is this directory (device and inode) : mysqld's is its data directory. */
 bool proc_works_in(const struct proc *proc, const char *dir);
 /* True when it is seen to be another one. */
 bool proc_works_elsewhere(const struct proc *proc, const char *dir);
 /* A database server that works in this directory, whoever has started it; ret->pid 0: none. */
-int proc_find_server(const char *dir, struct proc *ret, struct error *err);
+[[nodiscard]] int proc_find_server(const char *dir, struct proc *ret, struct error *err);
 /* A daemon of this machine, and of no container on it, by its program's name: the oldest that root or this user runs. pid 0: none. */
 struct proc proc_find_daemon(const char *name, const char *user);
 /* Returns how many more files a process may open; UINT64_MAX: not known. */
@@ -68,11 +66,11 @@ char **proc_environment(const struct proc *proc);
 char *proc_unit(const struct proc *proc);
 
 /* Marker files: "pid start_time boot_id" written by file_write. A marker of another boot, or garbage, reads as no process. */
-int proc_marker_write(const char *path, const struct proc *proc, struct error *err);
-int proc_marker_read(const char *path, struct proc *ret, struct error *err); /* ret->pid 0: no marker */
+[[nodiscard]] int proc_marker_write(const char *path, const struct proc *proc, struct error *err);
+[[nodiscard]] int proc_marker_read(const char *path, struct proc *ret, struct error *err); /* ret->pid 0: no marker */
 
 /* Sends a signal after the start time was compared; dead already is success. */
-int proc_signal(const struct proc *proc, int signal, struct error *err);
+[[nodiscard]] int proc_signal(const struct proc *proc, int signal, struct error *err);
 /* Waits until it is dead. False at the deadline. */
 bool proc_wait_dead(const struct proc *proc, uint64_t deadline_ms);
 
@@ -102,20 +100,20 @@ struct proc_helper {
 	bool site;			   /* it also gets the variables of io/files_environment.h */
 };
 /* One that was killed by a signal has said nothing: that is an error, whatever it is asked about. */
-int proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int *ret_status, char **ret_stdout, char **ret_stderr,
-	      struct error *err);
+[[nodiscard]] int proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int *ret_status, char **ret_stdout, char **ret_stderr,
+			    struct error *err);
 /* from | to, both bounded helpers. Success only when both exit 0 (the sentence says which did not, with the last line of its stderr). When `to`
  * has failed, `from` has nothing to do any more, and is killed soon. */
-int proc_help_pipe(const struct proc_helper *from, const struct proc_helper *to, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int proc_help_pipe(const struct proc_helper *from, const struct proc_helper *to, uint64_t deadline_ms, struct error *err);
 /* Runs two or three helpers in a row, like proc_help_pipe(). */
 #define PROC_PIPELINE_MAX 3
-int proc_help_pipeline(const struct proc_helper *helpers, size_t count, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int proc_help_pipeline(const struct proc_helper *helpers, size_t count, uint64_t deadline_ms, struct error *err);
 
 /* A lock for root only, made when it is missing. Whoever has the descriptor open holds it: what inherits it, through any crash of ours. -1 with
  * OCF_ERR_GENERIC when another process does. Never on a file or directory that others can open, for whoever can may lock it. */
-int proc_lock(const char *path, int *ret_fd, struct error *err);
+[[nodiscard]] int proc_lock(const char *path, int *ret_fd, struct error *err);
 /* One of a directory of ours. */
-int proc_lock_directory(const char *dir, int *ret_fd, struct error *err);
+[[nodiscard]] int proc_lock_directory(const char *dir, int *ret_fd, struct error *err);
 
 /* Starts the server in a session of its own: argv, user, group, stdin /dev/null, stdout and stderr appended to log (created for the user when missing),
  * lock_fd inherited, signals and oom score reset, environment only PATH, LANG=C, HOME. The marker is on disk before the program runs. */
@@ -134,21 +132,21 @@ struct proc_server {
 	const char *const *read_only, *const *hidden; /* directories, for it alone; NULL at the end. NULL: none */
 	const struct isolation *isolation;	      /* also without systemd; NULL: none */
 };
-int proc_launch(const struct proc_server *server, struct proc *ret, struct error *err);
+[[nodiscard]] int proc_launch(const struct proc_server *server, struct proc *ret, struct error *err);
 
 /* Runs work(data) in a detached process: session of its own, stdio on log (NULL: nowhere), marker written before work begins and removed after it ends.
  * The parent returns at once. The worker has a copy of all that was open: close connections before, or never touch them in work().
  * proc_signal_group ends the worker and what it started: all processes of its session. */
-int proc_detach(const char *marker, const char *log, int (*work)(void *data), void *data, struct error *err);
+[[nodiscard]] int proc_detach(const char *marker, const char *log, int (*work)(void *data), void *data, struct error *err);
 /* Sets oom_score_adj of this process, and of those that it starts. */
 void proc_oom_score_set(const char *score);
-int proc_signal_group(const struct proc *leader, int signal, struct error *err);
+[[nodiscard]] int proc_signal_group(const struct proc *leader, int signal, struct error *err);
 
 /* Runs work(data) in a process that outlives this one by a moment: for what need not be waited for, and does no harm when it is not done. It has
  * a copy of all that is open. */
-int proc_later(void (*work)(void *data), void *data, struct error *err);
+[[nodiscard]] int proc_later(void (*work)(void *data), void *data, struct error *err);
 /* The same for a resident caller: it reaps *child, which is 0 at first, and starts no other while that runs. */
-int proc_later_again(pid_t *child, void (*work)(void *data), void *data, struct error *err);
+[[nodiscard]] int proc_later_again(pid_t *child, void (*work)(void *data), void *data, struct error *err);
 /* Tells whether that child still runs, and reaps it if it has ended. */
 bool proc_later_runs(pid_t *child);
 /* The same beside something that this process waits for: after each every_ms, until the descriptor that is returned is closed. -1: it never runs. */
@@ -156,7 +154,7 @@ int proc_meanwhile(void (*work)(void *data), void *data, int every_ms);
 
 /* Lets this user speak to its own server's unix socket as we would, by a new socket at `path`, in a directory of ours; until the descriptor that is
  * returned is closed. -1: the socket cannot be made. */
-int proc_relay(const char *path, const char *server, uid_t uid, struct error *err);
+[[nodiscard]] int proc_relay(const char *path, const char *server, uid_t uid, struct error *err);
 
 /* Ends the TCP connections that this process tries to open to a port and that nobody has answered yet: they fail as if refused. Connections
  * that stand are not touched. Returns how many. Linux 5.6: pidfd_getfd. */
@@ -165,7 +163,7 @@ unsigned int proc_end_connects(const struct proc *proc, unsigned int port);
  * data afterwards. That includes those which nobody has answered yet. Linux 5.6. */
 void proc_reset_on_close(const struct proc *proc, unsigned int port);
 /* Returns a copy of the netfilter socket of a server that was launched with owns_filter. The caller closes it. Linux 5.6. */
-int proc_filter_owner(const struct proc *proc, int *ret_fd, struct error *err);
+[[nodiscard]] int proc_filter_owner(const struct proc *proc, int *ret_fd, struct error *err);
 /* Has the kernel ask, on the connections that this process has to a port, whether the other end is there. Returns on how many. */
 unsigned int proc_watch_connections(const struct proc *proc, unsigned int port);
 /* Until then the kernel leaves unanswered who wants a new TCP connection to one of these addresses, and has spaces between them, from this
@@ -195,5 +193,3 @@ char *log_cause(const char *path);
 char *log_text_cause(const char *text);
 /* A line with "[ERROR]" has this word, in any case, since the server began that wrote last. */
 bool log_says(const char *path, const char *word);
-
-#endif

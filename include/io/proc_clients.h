@@ -1,6 +1,5 @@
 /* proc_clients.h - lists and closes the TCP connections of a server's clients. */
-#ifndef SYSTOLE_IO_PROC_CLIENTS_H
-#define SYSTOLE_IO_PROC_CLIENTS_H
+#pragma once
 
 #include "core/clients/connection.h"
 #include "io/proc.h"
@@ -31,5 +30,3 @@ unsigned int proc_close_clients(const struct proc *proc, const char *addresses, 
 /* Closes the connections that the server has accepted at any of its unix sockets, except those of this program. Returns how
  * many. Unlike KILL, that releases no commit that waits for a replica. Destructive. Linux 5.6. */
 unsigned int proc_close_local_clients(const struct proc *proc);
-
-#endif

@@ -1,9 +1,7 @@
 /* proc_isolation.h - limits what a child can harm: by namespaces in which it can write only to the directories that it is given, and which
  * no other process sees, or by another account. */
-#ifndef SYSTOLE_IO_PROC_ISOLATION_H
-#define SYSTOLE_IO_PROC_ISOLATION_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
@@ -35,6 +33,4 @@ struct unprivileged_call {
 
 /* Runs the work in a guest of that account, which has none of this process's descriptors, and waits for it. The work fills in an answer that is
  * zero at first. The caller must check *ret_answer like any input: its strings may lack their ends. */
-int proc_call_unprivileged(const struct unprivileged_call *call, void *ret_answer, struct error *err);
-
-#endif
+[[nodiscard]] int proc_call_unprivileged(const struct unprivileged_call *call, void *ret_answer, struct error *err);

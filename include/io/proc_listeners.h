@@ -1,6 +1,5 @@
 /* proc_listeners.h - finds all the places at which a process waits for connections. It only reads /proc. Process 0 has none. */
-#ifndef SYSTOLE_IO_PROC_LISTENERS_H
-#define SYSTOLE_IO_PROC_LISTENERS_H
+#pragma once
 
 #include <sys/types.h>
 
@@ -10,5 +9,3 @@
 void proc_list_ports(pid_t pid, struct names *ports);
 /* Appends the names of the unix sockets, as the process has given them: a rename does not show. */
 void proc_list_sockets(pid_t pid, struct names *paths);
-
-#endif

@@ -1,15 +1,13 @@
 /* proc_program.h - runs a program to its end. Secrets never belong in its arguments. */
-#ifndef SYSTOLE_IO_PROC_PROGRAM_H
-#define SYSTOLE_IO_PROC_PROGRAM_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
 #include "base/error.h"
 #include "io/proc.h"
 
-#define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define WORDS(...) ((const char *const[]){__VA_ARGS__, nullptr})
 
 struct words;
 
@@ -31,9 +29,9 @@ struct program {
 extern FILE *program_transcript; /* of the programs and their output; NULL: none is kept */
 
 /* Runs the program and waits for it. Fails at its time limit, if its output is too long, or with the end of its output unless it exits with status 0. */
-int program_run(const struct program *program, struct error *err);
+[[nodiscard]] int program_run(const struct program *program, struct error *err);
 /* Runs a program that needs no input, as program_run() does. */
-int program_call(const char *const *argv, struct error *err);
+[[nodiscard]] int program_call(const char *const *argv, struct error *err);
 
 /* An administrator's program. It runs as root, and none of its processes is left behind. */
 struct user_program {
@@ -55,5 +53,3 @@ enum program_end {
 enum program_end user_program_run(const struct user_program *program, struct error *err);
 /* Kills every process that has the tag in its environment, and its process group. That finds those whose parent was killed, too. */
 void program_sweep(const char *tag);
-
-#endif

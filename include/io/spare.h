@@ -1,6 +1,5 @@
 /* spare.h - how many processors and how much memory a backup, a restore or a copy may use on this machine. It reserves nothing. */
-#ifndef SYSTOLE_IO_SPARE_H
-#define SYSTOLE_IO_SPARE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -17,5 +16,3 @@ struct spare {
 struct spare spare_measure(void);
 /* Does the same with /proc and /sys below another root, for tests. */
 struct spare spare_measure_below(const char *root);
-
-#endif

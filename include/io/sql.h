@@ -1,9 +1,7 @@
 /* sql.h - the one door to the database server: libmysqlclient, or MariaDB Connector/C. Every call is bounded by a deadline.
  * It knows no statement: their text is in core/dialect. Passwords pass through and are never logged. */
-#ifndef SYSTOLE_IO_SQL_H
-#define SYSTOLE_IO_SQL_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -42,23 +40,24 @@ struct sql_rows {
 };
 
 /* Loads the client library, as the first sql_open() does otherwise. -1: OCF_ERR_INSTALLED, and the sentence says what is missing. */
-int sql_load(struct error *err);
+[[nodiscard]] int sql_load(struct error *err);
 /* The loaded one, for people: "MariaDB Connector/C 3.3.17". The caller frees. */
 char *sql_library(void);
 
 /* On anything but SQL_OK err has the sentence (with the server's message) and *ret is untouched. deadline_ms: monotonic;
  * it includes resolving host's name. After SQL_UNKNOWN the connection answers nothing any more. SIGPIPE is ignored from the first call on. */
-enum sql_outcome sql_open(const struct sql_target *target, uint64_t deadline_ms, struct sql **ret, struct error *err);
+[[nodiscard]] enum sql_outcome sql_open(const struct sql_target *target, uint64_t deadline_ms, struct sql **ret, struct error *err);
 void sql_close(struct sql *sql);
 
 /* Runs one statement and drops its result, if any. */
-enum sql_outcome sql_run(struct sql *sql, const char *statement, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] enum sql_outcome sql_run(struct sql *sql, const char *statement, uint64_t deadline_ms, struct error *err);
 /* Runs one statement that returns rows. */
-enum sql_outcome sql_query(struct sql *sql, const char *statement, uint64_t deadline_ms, struct sql_rows *ret, struct error *err);
+[[nodiscard]] enum sql_outcome sql_query(struct sql *sql, const char *statement, uint64_t deadline_ms, struct sql_rows *ret,
+					 struct error *err);
 /* The two halves of sql_query(), so that several servers can work at the same time. After SQL_OK of sql_send(), the next call on the
  * connection must be sql_receive() or sql_close(). */
-enum sql_outcome sql_send(struct sql *sql, const char *statement, uint64_t deadline_ms, struct error *err);
-enum sql_outcome sql_receive(struct sql *sql, uint64_t deadline_ms, struct sql_rows *ret, struct error *err);
+[[nodiscard]] enum sql_outcome sql_send(struct sql *sql, const char *statement, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] enum sql_outcome sql_receive(struct sql *sql, uint64_t deadline_ms, struct sql_rows *ret, struct error *err);
 /* One row of a result that is not held in memory. Its values end in a NUL byte, and may contain more. NULL values are NULL pointers. */
 struct sql_row {
 	size_t count;
@@ -68,8 +67,8 @@ struct sql_row {
 typedef int sql_row_handler(void *data, const struct sql_row *row, struct error *err);
 /* Runs one statement, and gives each row, of up to 1 GiB, to the handler. If that fails, so does this, and the connection answers nothing
  * any more. */
-enum sql_outcome sql_each(struct sql *sql, const char *statement, uint64_t deadline_ms, sql_row_handler *handler, void *data,
-			  struct error *err);
+[[nodiscard]] enum sql_outcome sql_each(struct sql *sql, const char *statement, uint64_t deadline_ms, sql_row_handler *handler, void *data,
+					struct error *err);
 /* Makes a TCP connection notice within half a minute that the other machine is gone, however far away a call's deadline is. */
 void sql_keep_alive(struct sql *sql);
 unsigned int sql_errno(const struct sql *sql); /* of the last refused statement, 0 otherwise */
@@ -97,5 +96,3 @@ void sql_rows_clear(struct sql_rows *rows);
 char *sql_quote(struct sql *sql, const char *text);
 /* What the server says of itself: "10.11.19-MariaDB-0+deb12u1", "9.7.0". Valid as long as the connection. */
 const char *sql_server_info(const struct sql *sql);
-
-#endif

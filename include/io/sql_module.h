@@ -1,8 +1,7 @@
 /* sql_module.h - what src/io/sql/sql.c asks of sql-mariadb.so or sql-mysql.so, the only code that links with a client library. That one brings
  * libraries along for TLS, compression and C++: loading them costs twice what a notification costs that asks the server nothing. So the
  * module is loaded with the first connection. */
-#ifndef SYSTOLE_IO_SQL_MODULE_H
-#define SYSTOLE_IO_SQL_MODULE_H
+#pragma once
 
 #include "io/module.h"
 #include "io/sql.h"
@@ -35,5 +34,3 @@ extern const struct sql_module systole_sql_module;
 
 /* In a file of its own, so that a test can put another in its place. */
 const struct sql_module *sql_module_load(struct error *err);
-
-#endif

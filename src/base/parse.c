@@ -1,6 +1,7 @@
 #include "base/parse.h"
 
 #include <ctype.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -21,7 +22,7 @@ bool parse_digits(const char **text, uint64_t *ret_value)
 	if (!is_digit(*c))
 		return false;
 	for (; is_digit(*c); c++) {
-		if (__builtin_mul_overflow(value, 10, &value) || __builtin_add_overflow(value, (uint64_t)(*c - '0'), &value))
+		if (ckd_mul(&value, value, 10) || ckd_add(&value, value, (uint64_t)(*c - '0')))
 			return false;
 	}
 	*text = c;
@@ -51,7 +52,7 @@ bool parse_bool(const char *text, bool *ret_value)
 
 	if (!text)
 		return false;
-	for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
+	for (size_t i = 0; i < countof(words); i++) {
 		if (strcasecmp(text, words[i].word) == 0) {
 			*ret_value = words[i].value;
 			return true;
@@ -73,10 +74,10 @@ bool parse_duration_ms(const char *text, uint64_t *ret_ms)
 
 	if (!text || !parse_digits(&text, &value))
 		return false;
-	for (size_t i = 0; i < ARRAY_LENGTH(units); i++) {
+	for (size_t i = 0; i < countof(units); i++) {
 		if (strcasecmp(text, units[i].name) != 0)
 			continue;
-		if (__builtin_mul_overflow(value, units[i].ms, &value))
+		if (ckd_mul(&value, value, units[i].ms))
 			return false;
 		*ret_ms = value;
 		return true;
@@ -91,8 +92,8 @@ bool parse_size(const char *text, uint64_t *ret_bytes)
 
 	if (!text || !parse_digits(&text, &value))
 		return false;
-	const char *unit = *text ? strchr(units, toupper((unsigned char)*text)) : NULL;
-	if (*text && (!unit || text[1] || __builtin_mul_overflow(value, UINT64_C(1) << (10 * (unit - units + 1)), &value)))
+	const char *unit = *text ? strchr(units, toupper((unsigned char)*text)) : nullptr;
+	if (*text && (!unit || text[1] || ckd_mul(&value, value, UINT64_C(1) << (10 * (unit - units + 1)))))
 		return false;
 	*ret_bytes = value;
 	return true;
@@ -149,7 +150,7 @@ const char *fields_get(const struct fields *fields, const char *key)
 		if (strcmp(fields->items[i].key, key) == 0)
 			return fields->items[i].value;
 	}
-	return NULL;
+	return nullptr;
 }
 
 void fields_clear(struct fields *fields)

@@ -78,7 +78,7 @@ static size_t length_before(const char *text, size_t length, const char *mark)
 /* Skips a part that begins with `start`, up to and with `end`. */
 static const char *part_skip(const char *at, const char *start, const char *end)
 {
-	const char *found = str_starts(at, start) ? strstr(at, end) : NULL;
+	const char *found = str_starts(at, start) ? strstr(at, end) : nullptr;
 	return found ? found + strlen(end) : at;
 }
 
@@ -91,7 +91,7 @@ static const char *cause_find(const char *error)
 
 static bool only_names(const char *cause)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(naming_causes); i++)
+	for (size_t i = 0; i < countof(naming_causes); i++)
 		if (str_starts(cause, naming_causes[i]))
 			return true;
 	return false;
@@ -149,7 +149,7 @@ static size_t length_before_values(const char *cause, size_t length)
 			break;
 		kept += step;
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(value_marks); i++) {
+	for (size_t i = 0; i < countof(value_marks); i++) {
 		size_t mark_end = length_before(cause, kept, value_marks[i]) + strlen(value_marks[i]);
 		kept = mark_end < kept ? mark_end : kept;
 	}
@@ -165,7 +165,7 @@ size_t statement_head_length(const char *statement)
 {
 	static const char *const clauses[] = {" VALUE", " SET ", " WHERE ", " SELECT ", "/*", "-- ", "#"};
 	size_t length = strcspn(statement, "(='\"<>\r\n");
-	for (size_t i = 0; i < ARRAY_LENGTH(clauses); i++) {
+	for (size_t i = 0; i < countof(clauses); i++) {
 		const char *clause = strcasestr(statement, clauses[i]);
 		if (clause && (size_t)(clause - statement) < length)
 			length = (size_t)(clause - statement);
@@ -194,7 +194,7 @@ static bool is_signal(const char *error)
 char *server_error_without_values(const char *error)
 {
 	struct strbuf out = {0};
-	const char *cause = cause_find(error), *query = NULL;
+	const char *cause = cause_find(error), *query = nullptr;
 	strbuf_addn(&out, error, (size_t)(cause - error));
 	if (str_starts(cause, OF_STATEMENT)) {
 		cause += strlen(OF_STATEMENT);
@@ -210,7 +210,7 @@ char *server_error_without_values(const char *error)
 	else
 		trimmed_add(&out, cause, only_names(cause) ? length : length_before_values(cause, length));
 
-	const char *statement = query ? strstr(query, QUERY_BEGINS) : NULL;
+	const char *statement = query ? strstr(query, QUERY_BEGINS) : nullptr;
 	size_t head = statement ? statement_head_length(statement + strlen(QUERY_BEGINS)) : 0;
 	if (head) {
 		strbuf_add(&out, " in ");

@@ -1,6 +1,7 @@
 #include "base/str.h"
 
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +20,7 @@ void *mem_grow(void *p, size_t count, size_t size)
 {
 	size_t bytes;
 
-	if (__builtin_mul_overflow(count, size, &bytes))
+	if (ckd_mul(&bytes, count, size))
 		abort();
 	p = realloc(p, bytes ? bytes : 1);
 	if (!p)
@@ -29,7 +30,7 @@ void *mem_grow(void *p, size_t count, size_t size)
 
 char *str_dup(const char *s)
 {
-	return s ? str_ndup(s, strlen(s)) : NULL;
+	return s ? str_ndup(s, strlen(s)) : nullptr;
 }
 
 char *str_ndup(const char *s, size_t n)
@@ -60,7 +61,7 @@ void str_freep(void *p)
 	char **owner = p;
 
 	free(*owner);
-	*owner = NULL;
+	*owner = nullptr;
 }
 
 bool str_equal(const char *a, const char *b)
@@ -115,7 +116,7 @@ static void strbuf_reserve(struct strbuf *b, size_t more)
 {
 	size_t needed;
 
-	if (__builtin_add_overflow(b->length, more, &needed) || __builtin_add_overflow(needed, 1, &needed))
+	if (ckd_add(&needed, b->length, more) || ckd_add(&needed, needed, 1))
 		abort();
 	if (needed <= b->room)
 		return;
@@ -144,7 +145,7 @@ void strbuf_addf(struct strbuf *b, const char *fmt, ...)
 	int length;
 
 	va_start(args, fmt);
-	length = vsnprintf(NULL, 0, fmt, args);
+	length = vsnprintf(nullptr, 0, fmt, args);
 	va_end(args);
 	if (length < 0)
 		abort();
@@ -173,5 +174,5 @@ void secret_free(char **text)
 {
 	if (*text)
 		explicit_bzero(*text, strlen(*text));
-	str_set(text, NULL);
+	str_set(text, nullptr);
 }

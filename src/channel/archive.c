@@ -7,7 +7,6 @@
 #include <gnutls/gnutls.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -42,7 +41,7 @@ struct archive {
 static void archive_clear(struct archive *archive)
 {
 	if (archive->sum)
-		gnutls_hash_deinit(archive->sum, NULL);
+		gnutls_hash_deinit(archive->sum, nullptr);
 	ZSTD_freeCCtx(archive->packer);
 	ZSTD_freeDCtx(archive->unpacker);
 	strbuf_clear(&archive->first);
@@ -255,7 +254,7 @@ static int end_read(struct archive *archive, char **ret_line)
 int unpack(char **args)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
-	_cleanup_free_ char *line = NULL, *position = NULL;
+	_cleanup_free_ char *line = nullptr, *position = nullptr;
 	char sum[BACKUP_SUM_TEXT + 1];
 	struct backup_end end;
 	struct error err;

@@ -6,7 +6,6 @@
 #include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -82,8 +81,8 @@ static int pair_describe(struct pair *pair, const char *name, const uint8_t *ser
 /* Valid since yesterday: another node's clock may be behind. */
 static int pair_describe_now(struct pair *pair, const char *name, time_t days)
 {
-	time_t now = time(NULL);
-	return pair_describe(pair, name, NULL, now - DAY_S, now + days * DAY_S);
+	time_t now = time(nullptr);
+	return pair_describe(pair, name, nullptr, now - DAY_S, now + days * DAY_S);
 }
 
 static int pair_generate(struct pair *pair, gnutls_pk_algorithm_t algorithm, unsigned int bits)
@@ -99,7 +98,7 @@ static int pair_sign(struct pair *pair, const struct pair *issuer)
 	size_t own_size = sizeof(own), their_size = sizeof(theirs);
 	int rc = gnutls_x509_crt_get_key_id(pair->certificate, 0, own, &own_size);
 	if (rc < 0 || (rc = gnutls_x509_crt_set_subject_key_id(pair->certificate, own, own_size)) < 0 ||
-	    (rc = gnutls_x509_crt_get_subject_key_id(issuer->certificate, theirs, &their_size, NULL)) < 0 ||
+	    (rc = gnutls_x509_crt_get_subject_key_id(issuer->certificate, theirs, &their_size, nullptr)) < 0 ||
 	    (rc = gnutls_x509_crt_set_authority_key_id(pair->certificate, theirs, their_size)) < 0)
 		return rc;
 	return gnutls_x509_crt_sign2(pair->certificate, issuer->certificate, issuer->key, GNUTLS_DIG_SHA256, 0);
@@ -124,13 +123,12 @@ static int authority_print(struct pair *own)
 	return pair_print(own);
 }
 
-int authority(char **args)
+int authority(char **)
 {
 	_cleanup_(pair_clear) struct pair own = {0};
 	/* Those of two clusters may stand in one file. */
-	_cleanup_free_ char *name = str_printf("Systole CA %lld", (long long)time(NULL));
+	_cleanup_free_ char *name = str_printf("Systole CA %lld", (long long)time(nullptr));
 	int rc = pair_generate(&own, GNUTLS_PK_RSA, AUTHORITY_BITS);
-	(void)args;
 	if (rc < 0 || (rc = pair_describe_now(&own, name, AUTHORITY_DAYS)) < 0 || (rc = authority_print(&own)) < 0)
 		return complain("a CA cannot be made: %s", gnutls_strerror(rc));
 	return 0;
@@ -209,12 +207,12 @@ static int issuer_read(struct pair *issuer, const char *path)
 int certify(char **args)
 {
 	_cleanup_(pair_clear) struct pair issuer = {0};
-	return issuer_read(&issuer, args[0]) ? -1 : server_print(&issuer, args[1], NULL);
+	return issuer_read(&issuer, args[0]) ? -1 : server_print(&issuer, args[1], nullptr);
 }
 
 int self_sign(char **args)
 {
-	return server_print(NULL, args[0], NULL);
+	return server_print(nullptr, args[0], nullptr);
 }
 
 enum leaf_state {
@@ -238,7 +236,7 @@ static enum leaf_state leaf_judge(const struct pair *issuer, const char *path, c
 		return LEAF_FOREIGN;
 	bool fits_key = gnutls_certificate_set_x509_key_file(credentials, path, key_path, GNUTLS_X509_FMT_PEM) >= 0;
 	gnutls_certificate_free_credentials(credentials);
-	time_t now = time(NULL);
+	time_t now = time(nullptr);
 	bool lasts = gnutls_x509_crt_get_activation_time(leaf.certificate) <= now &&
 		     gnutls_x509_crt_get_expiration_time(leaf.certificate) > now + RENEWED_DAYS * DAY_S;
 	for (const char *at = names; *at; at += strspn(at, " ")) {
@@ -262,8 +260,8 @@ static char *names_extend(const char *names, const char *path)
 	for (unsigned int i = 0; is_read; i++) {
 		char name[256] = "", address[INET6_ADDRSTRLEN];
 		size_t size = sizeof(name) - 1;
-		int type = gnutls_x509_crt_get_subject_alt_name(old.certificate, i, name, &size, NULL);
-		const char *found = type == GNUTLS_SAN_DNSNAME ? name : NULL;
+		int type = gnutls_x509_crt_get_subject_alt_name(old.certificate, i, name, &size, nullptr);
+		const char *found = type == GNUTLS_SAN_DNSNAME ? name : nullptr;
 		if (type == GNUTLS_SAN_IPADDRESS)
 			found = inet_ntop(size == 4 ? AF_INET : AF_INET6, name, address, sizeof(address));
 		if (found && !str_in_list(all.text, found))
@@ -320,7 +318,7 @@ static void chain_clear(struct chain *chain)
 static int chain_read(struct chain *chain, const char *ca, const char *certificate, const char *key)
 {
 	const char *const paths[] = {ca, certificate, key};
-	for (size_t i = 0; i < ARRAY_LENGTH(paths); i++) {
+	for (size_t i = 0; i < countof(paths); i++) {
 		FILE *file = fopen(paths[i], "re");
 		if (!file)
 			return complain("%s: %s", paths[i], strerror(errno));
@@ -339,7 +337,7 @@ static int chain_read(struct chain *chain, const char *ca, const char *certifica
 /* The CA's own end counts, too. */
 static time_t chain_end(const struct chain *chain, gnutls_x509_trust_list_t trusted)
 {
-	gnutls_x509_crt_t issuer = NULL;
+	gnutls_x509_crt_t issuer = nullptr;
 	bool found = gnutls_x509_trust_list_get_issuer(trusted, chain->links[chain->count - 1], &issuer, 0) >= 0;
 	time_t end = gnutls_x509_crt_get_expiration_time(found ? issuer : chain->links[0]);
 	for (unsigned int i = 0; i < chain->count; i++) {
@@ -371,7 +369,7 @@ int inspect(char **args)
 	if (chain_read(&chain, ca, certificate, args[2]))
 		return -1;
 	gnutls_certificate_get_trust_list(chain.credentials, &trusted);
-	int rc = gnutls_x509_trust_list_verify_crt2(trusted, chain.links, chain.count, &purpose, 1, 0, &status, NULL);
+	int rc = gnutls_x509_trust_list_verify_crt2(trusted, chain.links, chain.count, &purpose, 1, 0, &status, nullptr);
 	if (status & GNUTLS_CERT_EXPIRED)
 		return complain("%s or its CA has expired", certificate);
 	if (status & GNUTLS_CERT_NOT_ACTIVATED)

@@ -1,6 +1,5 @@
 /* channel.h - what the files of this program share. */
-#ifndef SYSTOLE_CHANNEL_H
-#define SYSTOLE_CHANNEL_H
+#pragma once
 
 #include <gnutls/gnutls.h>
 #include <stddef.h>
@@ -40,5 +39,3 @@ int seal(char **args);
 int password(char **args);
 int wrap(char **args);
 int unwrap(char **args);
-
-#endif

@@ -88,7 +88,7 @@ static void print_text(const uint8_t *bytes, char ret_text[static PRINT_TEXT])
 static int certificate_make(gnutls_x509_privkey_t key, gnutls_x509_crt_t certificate)
 {
 	static const uint8_t serial[] = {1};
-	time_t now = time(NULL);
+	time_t now = time(nullptr);
 	int rc = gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA, GNUTLS_CURVE_TO_BITS(GNUTLS_ECC_CURVE_SECP256R1), 0);
 	if (rc < 0 || (rc = gnutls_x509_crt_set_version(certificate, 3)) < 0 ||
 	    (rc = gnutls_x509_crt_set_serial(certificate, serial, sizeof(serial))) < 0 ||
@@ -118,11 +118,10 @@ static int identity_print(gnutls_x509_privkey_t key, gnutls_x509_crt_t certifica
 	return fflush(stdout) ? GNUTLS_E_PUSH_ERROR : 0;
 }
 
-static int identity(char **args)
+static int identity(char **)
 {
 	gnutls_x509_privkey_t key;
 	gnutls_x509_crt_t certificate;
-	(void)args;
 	if (gnutls_x509_privkey_init(&key) < 0 || gnutls_x509_crt_init(&certificate) < 0)
 		return complain("no memory for a key");
 	int rc = identity_print(key, certificate);
@@ -133,7 +132,7 @@ static int identity(char **args)
 
 static int identity_read(struct channel *channel, const char *path)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error err;
 	int rc;
 	if (file_read(path, 65536, &text, &err) || !text)
@@ -152,7 +151,7 @@ static void session_end(struct channel *channel)
 		gnutls_deinit(channel->session);
 	if (channel->socket >= 0)
 		close(channel->socket);
-	channel->session = NULL;
+	channel->session = nullptr;
 	channel->socket = -1;
 }
 
@@ -194,7 +193,7 @@ static int session_make(struct channel *channel, unsigned int side)
 	int rc = gnutls_init(&channel->session, side);
 	if (rc < 0)
 		return complain("%s", gnutls_strerror(rc));
-	if ((rc = gnutls_priority_set_direct(channel->session, PRIORITY, NULL)) < 0 ||
+	if ((rc = gnutls_priority_set_direct(channel->session, PRIORITY, nullptr)) < 0 ||
 	    (rc = gnutls_credentials_set(channel->session, GNUTLS_CRD_CERTIFICATE, channel->credentials)) < 0)
 		return complain("%s", gnutls_strerror(rc));
 	if (side & GNUTLS_SERVER)
@@ -250,12 +249,11 @@ static int listen_on(const char *port)
 	return fd;
 }
 
-static int port_print(char **args)
+static int port_print(char **)
 {
 	struct sockaddr_in6 address = {0}; /* an older one has its port at the same place */
 	socklen_t size = sizeof(address);
 	int fd = listen_on("0");
-	(void)args;
 	if (fd < 0 || getsockname(fd, (struct sockaddr *)&address, &size))
 		return complain("no port is free");
 	printf("%u\n", ntohs(address.sin6_port));
@@ -273,7 +271,7 @@ struct caller {
 static void caller_take(struct caller *callers, int listener, const struct channel *own)
 {
 	struct caller *place = callers;
-	int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+	int fd = accept4(listener, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
 	if (fd < 0)
 		return;
 	/* A free one, or that of whoever has been there longest without proving anything. */
@@ -324,7 +322,7 @@ static void callers_hear(struct caller *callers, int listener, const struct chan
  * the sender waits for none of them. */
 static int accept_peer(struct channel *channel, int listener, const char *peer, uint64_t deadline_ms)
 {
-	struct caller callers[CALLERS], *found = NULL;
+	struct caller callers[CALLERS], *found = nullptr;
 	for (size_t i = 0; i < CALLERS; i++)
 		callers[i] = (struct caller){.channel.socket = -1};
 	while (!found && clock_left_ms(deadline_ms) > 0)
@@ -363,7 +361,7 @@ static int connect_once(struct channel *channel, const struct addrinfo *addresse
 static int connect_peer(struct channel *channel, char **address, const char *peer, uint64_t deadline_ms)
 {
 	const struct addrinfo wanted = {.ai_socktype = SOCK_STREAM};
-	struct addrinfo *addresses = NULL;
+	struct addrinfo *addresses = nullptr;
 	int rc = getaddrinfo(address[0], address[1], &wanted, &addresses);
 	if (rc)
 		return complain("%s: %s", address[0], gai_strerror(rc));
@@ -410,7 +408,7 @@ void rate_keep(uint64_t rate, uint64_t count, uint64_t since_ms)
 	uint64_t due_ms = rate ? count * 1000 / (rate << 20) : 0, spent_ms = clock_now_ms() - since_ms + gained_ms;
 	if (due_ms <= spent_ms)
 		return;
-	if (sigtimedwait(&lifting, NULL, &(struct timespec){0}) > 0)
+	if (sigtimedwait(&lifting, nullptr, &(struct timespec){0}) > 0)
 		lifted_until_ms = clock_now_ms() + LIFTED_MS;
 	if (clock_left_ms(lifted_until_ms))
 		gained_ms += due_ms - spent_ms;
@@ -569,8 +567,8 @@ int main(int argc, char **argv)
 	signal(SIGPIPE, SIG_IGN);
 	sigemptyset(&lifting);
 	sigaddset(&lifting, SIGURG);
-	sigprocmask(SIG_BLOCK, &lifting, NULL);
-	for (size_t i = 0; i < ARRAY_LENGTH(verbs); i++)
+	sigprocmask(SIG_BLOCK, &lifting, nullptr);
+	for (size_t i = 0; i < countof(verbs); i++)
 		if (argc > 1 && strcmp(argv[1], verbs[i].name) == 0 && argc == verbs[i].count + 2)
 			return verbs[i].run(argv + 2) ? 1 : 0;
 	fputs("channel is a part of the resource agent ocf:systole:mysql, which starts it\n", stderr);

@@ -39,7 +39,7 @@ static int raw_open(int family, int protocol)
 	    BPF_STMT(BPF_RET | BPF_K, UINT16_MAX),
 	    BPF_STMT(BPF_RET | BPF_K, 0),
 	};
-	const struct sock_fprog filter = {ARRAY_LENGTH(requests), requests};
+	const struct sock_fprog filter = {countof(requests), requests};
 	const int room = 8 << 20;
 	int fd = socket(family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
 	if (fd >= 0 && protocol == IPPROTO_TCP && setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter))) {
@@ -83,7 +83,7 @@ int ports_watch(char **args)
 	for (const char *at = args[0]; *(at += strspn(at, " "));)
 		if (watch.count == WATCHED_MAX || !parse_digits(&at, &watch.ports[watch.count++]))
 			return complain("'%s' is not a list of at most %d ports", args[0], WATCHED_MAX);
-	for (size_t i = 0; i < ARRAY_LENGTH(fds); i++) {
+	for (size_t i = 0; i < countof(fds); i++) {
 		fds[i] = (struct pollfd){.fd = raw_open(i < 2 ? AF_INET : AF_INET6, i % 2 ? IPPROTO_TCP : IPPROTO_UDP), .events = POLLIN};
 		if (fds[i].fd < 0 && errno != EAFNOSUPPORT)
 			return complain("cannot open a raw socket: %s", strerror(errno));
@@ -94,8 +94,8 @@ int ports_watch(char **args)
 	fflush(stdout);
 	for (uint64_t deadline_ms = clock_now_ms() + WATCH_MS; clock_left_ms(deadline_ms);) {
 		bool last = fstat(STDOUT_FILENO, &output) || output.st_nlink == 0;
-		(void)poll(fds, ARRAY_LENGTH(fds), last ? 0 : LOOK_MS);
-		for (size_t i = 0; i < ARRAY_LENGTH(fds); i++)
+		(void)poll(fds, countof(fds), last ? 0 : LOOK_MS);
+		for (size_t i = 0; i < countof(fds); i++)
 			packets_note(&watch, fds[i].fd, i < 2, i % 2);
 		if (last)
 			return puts("complete") < 0 ? -1 : 0;
@@ -116,7 +116,7 @@ struct attempt {
 static void attempt_begin(struct attempt *attempt, const char *host)
 {
 	_cleanup_free_ char *service = str_printf("%llu", (unsigned long long)attempt->port);
-	struct addrinfo *found = NULL;
+	struct addrinfo *found = nullptr;
 	struct sockaddr_in6 own = {0}; /* an IPv4 address has its port at the same place */
 	socklen_t size = sizeof(own);
 	if (getaddrinfo(host, service, &(struct addrinfo){.ai_socktype = attempt->tcp ? SOCK_STREAM : SOCK_DGRAM}, &found)) {
@@ -150,9 +150,9 @@ static void attempt_advance(struct attempt *attempt, unsigned int look)
 
 int ports_try(char **args)
 {
-	_cleanup_free_ struct attempt *attempts = NULL;
+	_cleanup_free_ struct attempt *attempts = nullptr;
 	size_t count = 0;
-	for (char *rest = NULL, *target = strtok_r(args[0], " ", &rest); target; target = strtok_r(NULL, " ", &rest)) {
+	for (char *rest = nullptr, *target = strtok_r(args[0], " ", &rest); target; target = strtok_r(nullptr, " ", &rest)) {
 		struct attempt attempt = {.target = target, .tcp = str_starts(target, "tcp/"), .fd = -1};
 		const char *at = attempt.tcp || str_starts(target, "udp/") ? target + strlen("udp/") : "";
 		if (!parse_digits(&at, &attempt.port) || !attempt.port || attempt.port > UINT16_MAX || *at != '/')

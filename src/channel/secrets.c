@@ -1,7 +1,6 @@
 /* secrets.c - what the nodes make of the key that Corosync has on all of them. Each use has a key of its own, by HKDF with a label. */
 #include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -83,14 +82,14 @@ static int cipher_open(const char *path, gnutls_aead_cipher_hd_t *ret)
 /* Prints the file args[1] encrypted for those who have the key args[0]: the nonce, the text and its tag, in hexadecimal. */
 int wrap(char **args)
 {
-	_cleanup_(cipher_close) gnutls_aead_cipher_hd_t cipher = NULL;
+	_cleanup_(cipher_close) gnutls_aead_cipher_hd_t cipher = nullptr;
 	_cleanup_(datum_forget) gnutls_datum_t plain = {0}, hex = {0};
 	if (cipher_open(args[0], &cipher) || gnutls_load_file(args[1], &plain) < 0)
 		return complain("the secret cannot be encrypted");
 	size_t size = plain.size + TAG_BYTES;
 	_cleanup_free_ uint8_t *wrapped = mem_alloc(NONCE_BYTES + size);
 	if (gnutls_rnd(GNUTLS_RND_RANDOM, wrapped, NONCE_BYTES) < 0 ||
-	    gnutls_aead_cipher_encrypt(cipher, wrapped, NONCE_BYTES, NULL, 0, TAG_BYTES, plain.data, plain.size, wrapped + NONCE_BYTES,
+	    gnutls_aead_cipher_encrypt(cipher, wrapped, NONCE_BYTES, nullptr, 0, TAG_BYTES, plain.data, plain.size, wrapped + NONCE_BYTES,
 				       &size) < 0 ||
 	    gnutls_hex_encode2(&(gnutls_datum_t){wrapped, (unsigned int)(NONCE_BYTES + size)}, &hex) < 0)
 		return complain("the secret cannot be encrypted");
@@ -100,14 +99,14 @@ int wrap(char **args)
 /* Undoes wrap(). It prints nothing of a text that was changed, or was encrypted with another key. */
 int unwrap(char **args)
 {
-	_cleanup_(cipher_close) gnutls_aead_cipher_hd_t cipher = NULL;
+	_cleanup_(cipher_close) gnutls_aead_cipher_hd_t cipher = nullptr;
 	_cleanup_(datum_forget) gnutls_datum_t hex = {0}, wrapped = {0};
 	if (cipher_open(args[0], &cipher) || gnutls_load_file(args[1], &hex) < 0 || gnutls_hex_decode2(&hex, &wrapped) < 0 ||
 	    wrapped.size < NONCE_BYTES + TAG_BYTES)
 		return complain("that is no encrypted secret");
 	size_t size = wrapped.size;
 	_cleanup_free_ char *plain = mem_alloc(size);
-	if (gnutls_aead_cipher_decrypt(cipher, wrapped.data, NONCE_BYTES, NULL, 0, TAG_BYTES, wrapped.data + NONCE_BYTES,
+	if (gnutls_aead_cipher_decrypt(cipher, wrapped.data, NONCE_BYTES, nullptr, 0, TAG_BYTES, wrapped.data + NONCE_BYTES,
 				       wrapped.size - NONCE_BYTES, plain, &size) < 0)
 		return complain("the secret was not encrypted with %s", args[0]);
 	int rc = write_all(fileno(stdout), plain, size);

@@ -1,6 +1,5 @@
 /* commands.h - the entries of the commands whose files export nothing else. table.c says what each does, and table.h what it returns. */
-#ifndef SYSTOLE_CLI_COMMANDS_H
-#define SYSTOLE_CLI_COMMANDS_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -26,5 +25,3 @@ int setup_command(struct job *job);
 int site_command(struct job *job);
 int status_command(const struct request *request, struct overview *overview);
 int why_command(const struct request *request, struct overview *overview);
-
-#endif

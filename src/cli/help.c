@@ -41,10 +41,10 @@ static void options_print(const struct command_option *options, FILE *out)
 static void usage(FILE *out)
 {
 	fputs("usage: systole [COMMAND] [OPTION]...\nRun it as root, on any node. The default command is status.\n", out);
-	for (size_t group = 0; group < ARRAY_LENGTH(groups); group++) {
+	for (size_t group = 0; group < countof(groups); group++) {
 		fprintf(out, "\n%s:\n", groups[group]);
 		for (size_t i = 0; commands[i].name; i++)
-			if ((commands[i].job != NULL) == group)
+			if ((commands[i].job != nullptr) == group)
 				fprintf(out, "  %-12s %s\n", commands[i].name, commands[i].does);
 	}
 	options_print(common_options, out);
@@ -91,10 +91,10 @@ static void manual(FILE *out)
 	      "Run it as root, on any node of the cluster. The default command is\n.BR status .\n.SH OPTIONS\n",
 	      out);
 	roff_options(common_options, out);
-	for (size_t group = 0; group < ARRAY_LENGTH(groups); group++) {
+	for (size_t group = 0; group < countof(groups); group++) {
 		fprintf(out, ".SH %s\n", groups[group]);
 		for (const struct command *command = commands; command->name; command++) {
-			if ((command->job != NULL) != group)
+			if ((command->job != nullptr) != group)
 				continue;
 			_cleanup_free_ char *synopsis = str_printf("%s %s", command->name, command->arguments),
 					    *text = description(command);
@@ -161,7 +161,7 @@ static void page_options(const struct command_option *options, FILE *out)
 {
 	_cleanup_strbuf_ struct strbuf shared = {0};
 	for (const char *head = OPTIONS_HEAD; options->typed; options++) {
-		if (options->does && option_users(options, NULL) > 1) {
+		if (options->does && option_users(options, nullptr) > 1) {
 			strbuf_addf(&shared, "%s`%.*s`", shared.length ? ", " : "", name_length(options), options->typed);
 		} else if (options->does) {
 			fputs(head, out);
@@ -192,10 +192,10 @@ static void page_ssh(FILE *out)
 
 static void page(FILE *out)
 {
-	for (size_t group = 0; group < ARRAY_LENGTH(groups); group++) {
+	for (size_t group = 0; group < countof(groups); group++) {
 		fprintf(out, "%s:\n", groups[group]);
 		for (size_t i = 0; commands[i].name; i++)
-			if ((commands[i].job != NULL) == group)
+			if ((commands[i].job != nullptr) == group)
 				fprintf(out, "[`%s`](#systole-%s)\n", commands[i].name, commands[i].name);
 		fputs("\n", out);
 	}

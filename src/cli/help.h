@@ -1,6 +1,5 @@
 /* help.h - prints the help, the manual page, the completion and the reference page from the table of commands. */
-#ifndef SYSTOLE_CLI_HELP_H
-#define SYSTOLE_CLI_HELP_H
+#pragma once
 
 #include <stdio.h>
 
@@ -10,5 +9,3 @@
 int help_print(const char *what, FILE *out);
 /* Prints the usage, the options and an example of one command. Returns an exit status. */
 int help_command(const struct command *command, FILE *out);
-
-#endif

@@ -35,7 +35,7 @@ static void command_watch(const struct command *command, struct request *request
 static int version_print(void)
 {
 	struct error err = {0};
-	_cleanup_free_ char *library = sql_load(&err) ? NULL : sql_library();
+	_cleanup_free_ char *library = sql_load(&err) ? nullptr : sql_library();
 	printf("systole %s (%s)\n%s\n", PACKAGE_VERSION, version_commit, library ? library : err.sentence);
 	return library ? 0 : 1;
 }
@@ -75,6 +75,6 @@ int main(int argc, char **argv)
 	}
 	if (request.watch)
 		command_watch(command, &request);
-	setvbuf(stdout, NULL, command->show ? _IOFBF : _IOLBF, 0);
+	setvbuf(stdout, nullptr, command->show ? _IOFBF : _IOLBF, 0);
 	return command_run(command, &request);
 }

@@ -60,7 +60,7 @@ static void rows_add(struct parser *parser, const struct command_option *row)
 		if (row_find(parser, parser->names[i]) < i)
 			continue;
 		parser->rows[parser->count++] = row;
-		parser->known[i] = (struct option){parser->names[i] + 2, has_value(row), NULL, FIRST_ROW + (int)i};
+		parser->known[i] = (struct option){parser->names[i] + 2, has_value(row), nullptr, FIRST_ROW + (int)i};
 		snprintf(strchr(parser->letters, '\0'), 3, "%c%s", row->letter, row->letter && has_value(row) ? ":" : "");
 	}
 }
@@ -79,19 +79,19 @@ static void parser_make(struct parser *parser, const struct command *command, st
 
 static int word_next(struct parser *parser, int argc, char **argv)
 {
-	return getopt_long(argc, argv, parser->letters, parser->known, NULL);
+	return getopt_long(argc, argv, parser->letters, parser->known, nullptr);
 }
 
 /* Returns the command whose name is the first word that is no option of it, else the default command. One that knows the options before its
  * name is preferred. */
 static const struct command *command_find(int argc, char **argv)
 {
-	const struct command *named = NULL;
+	const struct command *named = nullptr;
 	for (const struct command *command = commands; command->name; command++) {
 		struct parser parser;
 		bool knows = true;
 		int found;
-		parser_make(&parser, command, NULL);
+		parser_make(&parser, command, nullptr);
 		while ((found = word_next(&parser, argc, argv)) > 1)
 			knows = knows && found != '?';
 		if (found == 1 && str_equal(optarg, command->name) && (knows || !named))
@@ -109,7 +109,7 @@ static bool is_given(const struct parser *parser, const struct command_option *r
 {
 	if (row->offset == NOWHERE)
 		return false;
-	return has_value(row) ? *(const char **)field_of(parser, row) != NULL : *(bool *)field_of(parser, row);
+	return has_value(row) ? *(const char **)field_of(parser, row) != nullptr : *(bool *)field_of(parser, row);
 }
 
 static int value_store(struct parser *parser, const struct command_option *row, char *value, struct error *err)
@@ -148,7 +148,7 @@ static int option_store(struct parser *parser, size_t index, char *value, struct
 		const char **field = field_of(parser, row);
 		if (!str_equal(*field, value))
 			word_ignore(parser, *field);
-		*field = NULL;
+		*field = nullptr;
 	}
 	parser->seen[index] = true;
 	return value_store(parser, row, value, err);
@@ -208,7 +208,7 @@ static const char *first_given(const struct parser *parser, const char *list)
 	for (size_t i = 0; i < parser->count; i++)
 		if (str_in_list(list, parser->names[i]) && is_given(parser, parser->rows[i]))
 			return parser->names[i];
-	return operand->typed && str_in_list(list, operand->typed) && is_given(parser, operand) ? operand->typed : NULL;
+	return operand->typed && str_in_list(list, operand->typed) && is_given(parser, operand) ? operand->typed : nullptr;
 }
 
 static int combination_check(const struct parser *parser, struct error *err)
@@ -217,7 +217,7 @@ static int combination_check(const struct parser *parser, struct error *err)
 	for (size_t i = 0; i < parser->count; i++) {
 		const struct command_option *row = parser->rows[i];
 		if (is_given(parser, row) && !row->does)
-			needs = NULL;
+			needs = nullptr;
 		if (is_given(parser, row) && first_given(parser, row->excludes))
 			return error_set(err, OCF_ERR_ARGS, "%s and %s do not go together. Put a value with blanks in quotes",
 					 parser->names[i], first_given(parser, row->excludes));

@@ -288,7 +288,7 @@ int command_run(const struct command *command, struct request *request)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
 	request->node = command->job == add_command ? request->node : node_name_complete(request->node);
-	program_transcript = request->verbose ? stdout : NULL;
+	program_transcript = request->verbose ? stdout : nullptr;
 	remote_configure(request->ssh, request->ssh_user);
 	if (command->show)
 		return request_gather(request, &overview) ? 2 : command->show(request, &overview);

@@ -1,6 +1,5 @@
 /* table.h - the table of commands. The parser, the help, the manual page, the completion and doc/reference/commands.md are made from it. */
-#ifndef SYSTOLE_CLI_TABLE_H
-#define SYSTOLE_CLI_TABLE_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -37,5 +36,3 @@ extern const struct command_option common_options[];
 
 /* Runs the command with a parsed request, and returns its exit status. */
 int command_run(const struct command *command, struct request *request);
-
-#endif

@@ -45,7 +45,7 @@ static char *text_of(const struct agent_about *about, const char *what)
 		return reasons_manual();
 	if (str_equal(what, "protocol"))
 		return standing_manual();
-	return str_in_list("xml c", what) ? metadata_xml(about) : NULL;
+	return str_in_list("xml c", what) ? metadata_xml(about) : nullptr;
 }
 
 int main(int argc, char **argv)

@@ -34,7 +34,7 @@ static int path_parse(const char *path, size_t length, struct health_request *re
 		path += name + 1;
 		length -= name + 1;
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(questions); i++)
+	for (size_t i = 0; i < countof(questions); i++)
 		if (strlen(questions[i].path) == length && strncmp(path, questions[i].path, length) == 0)
 			ret->question = questions[i].question;
 	return ret->question ? 200 : 404;
@@ -67,7 +67,7 @@ static const char *primary_missed(const struct health_facts *facts)
 	bool followed = facts->watch.followed && facts->watch_age_ms < FOLLOWED_MS;
 	if (facts->quorum != TRI_YES && !followed)
 		return "this node is the primary, and Corosync does not say whether it has quorum";
-	return NULL;
+	return nullptr;
 }
 
 /* Returns why the answer is no by what the agent's actions have noted, or NULL. */
@@ -81,7 +81,7 @@ static const char *why_not_allowed(enum health_question question, const struct h
 		return "this node is not a replica";
 	if (facts->role == ROLE_PRIMARY && facts->latest == TRI_NO)
 		return SUPERSEDED;
-	return facts->reads == TRI_YES ? NULL : "this node may not serve reads now";
+	return facts->reads == TRI_YES ? nullptr : "this node may not serve reads now";
 }
 
 /* Returns what the last look since the last monitor says to the question. A look at the node in another role says nothing. */

@@ -1,8 +1,6 @@
 /* health.h - what a load balancer asks this node over HTTP, and what it is told. Pure: texts and facts are handed in. */
-#ifndef SYSTOLE_CLI_HEALTH_H
-#define SYSTOLE_CLI_HEALTH_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/facts/facts.h"
@@ -48,5 +46,3 @@ enum {
 };
 /* The status, 200 or 503, and why. */
 int health_judge(enum health_question question, const struct health_facts *facts, char ret_why[static HEALTH_WHY_MAX]);
-
-#endif

@@ -71,7 +71,7 @@ static void evidence_read(const struct context *ctx, struct health_facts *facts)
 	facts->upgraded = note_exists(ctx, NOTE_WATCHER) == PRESENCE_NO;
 	facts->watch_fails = note_age_ms(ctx, NOTE_WATCH_FAILURE) < note_age_ms(ctx, NOTE_TELLER);
 	facts->watch_age_ms = note_age_ms(ctx, NOTE_WATCH);
-	_cleanup_free_ char *text = facts->watch_age_ms < facts->overdue_ms ? note_get(ctx, NOTE_WATCH) : NULL;
+	_cleanup_free_ char *text = facts->watch_age_ms < facts->overdue_ms ? note_get(ctx, NOTE_WATCH) : nullptr;
 	facts->watch = watch_result_parse(text);
 }
 
@@ -109,7 +109,7 @@ static int database_judge(const char *name, enum health_question question, char 
 /* As the agent has noted it that has read the CIB last: one that was deleted notes nothing any more. NULL: none has. */
 static char *database_first(const char *names)
 {
-	char *first = NULL;
+	char *first = nullptr;
 	uint64_t newest_ms = UINT64_MAX;
 	for (const char *at = names; *at; at += strspn(at, " ")) {
 		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " "));
@@ -132,7 +132,7 @@ static char *database_first(const char *names)
 static int answer(const struct health_request *request, char ret_why[static HEALTH_WHY_MAX])
 {
 	_cleanup_free_ char *names = store_resources(STORE_BOOT);
-	_cleanup_free_ char *first = strchr(names, ' ') ? database_first(names) : NULL;
+	_cleanup_free_ char *first = strchr(names, ' ') ? database_first(names) : nullptr;
 	const char *name = *request->database ? request->database : first ? first : names;
 	bool several = strchr(name, ' ');
 	if (*name && !several && str_in_list(names, name))
@@ -145,7 +145,7 @@ static int answer(const struct health_request *request, char ret_why[static HEAL
 static void reply(int status, bool head, const char *why)
 {
 	const char *phrase = "";
-	for (size_t i = 0; i < ARRAY_LENGTH(phrases); i++)
+	for (size_t i = 0; i < countof(phrases); i++)
 		if (phrases[i].status == status)
 			phrase = phrases[i].phrase;
 	printf("HTTP/1.1 %d %s\r\nContent-Type: text/plain\r\nContent-Length: %zu\r\nConnection: close\r\n%s\r\n", status, phrase,

@@ -2,10 +2,7 @@
  *
  * The agent keeps a file with a line "ADDRESS ACCOUNT" for each address from which an account may be used. An account without a line may
  * be used from anywhere, and so may all if there is no such file. */
-#ifndef SYSTOLE_PLUGIN_ADMISSION_H
-#define SYSTOLE_PLUGIN_ADMISSION_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "common.h"
 
@@ -15,5 +12,3 @@ extern struct text_option site_account_option, admission_file_option;
 /* Tells whether a session is to be refused, and says so in the server's error log. address: NULL or "" for the unix socket. It reads the file
  * only for the two accounts of the options. */
 bool admission_refuses(const char *account, const char *address);
-
-#endif

@@ -1,6 +1,5 @@
 /* common.h - what the binary interfaces for plugins of MariaDB and of MySQL have in common. The plugins use no header of a server. */
-#ifndef SYSTOLE_PLUGIN_COMMON_H
-#define SYSTOLE_PLUGIN_COMMON_H
+#pragma once
 
 #include <stddef.h>
 
@@ -29,5 +28,3 @@ struct text_option {
 	char **value;
 	const char *preset;
 };
-
-#endif

@@ -24,16 +24,16 @@ static void hold(const struct session *session)
 	/* One that is woken in vain is not counted until it waits again. */
 	for (int calm = 0; calm < 3 && acknowledged == rpl_semi_sync_master_yes_transactions && !thd_kill_level(session);) {
 		calm = rpl_semi_sync_master_wait_sessions ? 0 : calm + 1;
-		nanosleep(&(struct timespec){.tv_nsec = 2000000}, NULL);
+		nanosleep(&(struct timespec){.tv_nsec = 2000000}, nullptr);
 	}
 }
 
 /* This thread's command has shown a statement. Any further one belongs to a stored routine, which was parsed before. */
-static _Thread_local bool command_has_begun;
+static thread_local bool command_has_begun;
 
 void kill_received(struct session *session, const char *text, size_t length, bool parsed)
 {
-	const char *rest = NULL;
+	const char *rest = nullptr;
 	bool is_in_routine = command_has_begun;
 	command_has_begun = true;
 	enum kill_kind kind = kill_read(text, length, &rest);
@@ -60,8 +60,8 @@ static bool is_killed_in_wait(const struct session *session, const char *source_
  * which has no text yet. */
 void kill_stage_begins(struct session *session, const char *source_file)
 {
-	static _Thread_local unsigned long noted;
-	bool is_in_statement = thd_query_string(session)->text != NULL;
+	static thread_local unsigned long noted;
+	bool is_in_statement = thd_query_string(session)->text != nullptr;
 	if (!is_in_statement)
 		command_has_begun = false;
 	if (is_killed_in_wait(session, source_file))

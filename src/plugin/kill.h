@@ -2,8 +2,7 @@
  *
  * A KILL there is HARD unless it says otherwise, and so is that of a shutdown. A hard one ends the wait for a replica: the commit, and all
  * of its group, become visible and are answered with OK. A soft one ends statements and sessions as well, and leaves that wait alone. */
-#ifndef SYSTOLE_PLUGIN_KILL_H
-#define SYSTOLE_PLUGIN_KILL_H
+#pragma once
 
 #include "mariadb_abi.h"
 
@@ -14,5 +13,3 @@ void kill_received(struct session *session, const char *text, size_t length, boo
 /* Closes the session's connection if a kill may have released its commit all the same: one behind another statement, COM_PROCESS_KILL, or a
  * shutdown. The client then knows that the outcome is unknown. The server may hold any lock during this call. */
 void kill_stage_begins(struct session *session, const char *source_file);
-
-#endif

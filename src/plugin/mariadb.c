@@ -94,9 +94,8 @@ static bool stage_entry_find(void)
 	return probe_arrived;
 }
 
-static int begin(void *plugin)
+static int begin(void *)
 {
-	(void)plugin;
 	if (!read_only_prepare() || !stage_entry_find()) {
 		fputs("systole_kill.so does not know this version of MariaDB. Upgrade Systole.\n", stderr);
 		return 1;
@@ -106,9 +105,8 @@ static int begin(void *plugin)
 }
 
 /* The server also calls this after begin() has failed. Threads may still be within the wrapper, so the file is linked to stay loaded. */
-static int end(void *plugin)
+static int end(void *)
 {
-	(void)plugin;
 	if (probe_arrived)
 		PSI_server[stage_entry] = server_stage;
 	return 0;

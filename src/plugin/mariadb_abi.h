@@ -1,8 +1,6 @@
 /* mariadb_abi.h - what the plugin needs of MariaDB's binary interface, which is the same from 10.5 to 13: one file serves them all. */
-#ifndef SYSTOLE_PLUGIN_MARIADB_ABI_H
-#define SYSTOLE_PLUGIN_MARIADB_ABI_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common.h"
@@ -84,5 +82,3 @@ extern volatile char opt_readonly;
  * has more than four arguments. */
 typedef void *instrument(void *, const char *, void *, void *);
 extern instrument **PSI_server;
-
-#endif

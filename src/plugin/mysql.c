@@ -5,7 +5,6 @@
 #include <dlfcn.h>
 #include <limits.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -18,10 +17,10 @@ const struct accounts *accounts EXPORTED("security_context_service") = (const st
 
 static const char *session_attribute(struct session *session, const char *name)
 {
-	void *account = NULL;
+	void *account = nullptr;
 	struct string value = {0};
 	if (accounts->of_session(session, &account) || accounts->attribute(account, name, &value))
-		return NULL;
+		return nullptr;
 	return value.text;
 }
 
@@ -43,7 +42,7 @@ static int notify(struct session *session, int class, const void *data)
 
 static bool is_57(void)
 {
-	return &abort_loop != NULL;
+	return &abort_loop != nullptr;
 }
 
 static bool shuts_down(void)
@@ -57,12 +56,9 @@ static const volatile unsigned long *unacknowledged;
 /* A shutdown switches semi-sync off as soon as too few replicas are connected, and the waiting commits go on. Semi-sync was loaded first,
  * so the server calls this right after their wait: they are not yet visible, and not yet answered. Nothing but the end of the process stops
  * them here. Their clients lose the connection, and the next start is like that after any crash. */
-static int after_wait(void *parameters, const char *file, unsigned long long position)
+static int after_wait(void *, const char *, unsigned long long)
 {
 	static atomic_ulong before_shutdown;
-	(void)parameters;
-	(void)file;
-	(void)position;
 	unsigned long count = *unacknowledged;
 	if (!shuts_down()) {
 		before_shutdown = count;
@@ -84,13 +80,13 @@ static const unsigned long *counter_find(const char *file, const char *name)
 	char path[PATH_MAX];
 	snprintf(path, sizeof(path), "%s/%s", opt_plugin_dir, file);
 	semisync_library = dlopen(path, RTLD_LAZY | RTLD_NOLOAD);
-	const struct plugin *plugin = semisync_library ? dlsym(semisync_library, "_mysql_plugin_declarations_") : NULL;
+	const struct plugin *plugin = semisync_library ? dlsym(semisync_library, "_mysql_plugin_declarations_") : nullptr;
 	if (!plugin)
-		return NULL;
+		return nullptr;
 	for (const struct status *status = is_57() ? plugin->tail_57.status : plugin->tail.status; status && status->name; status++)
 		if (strcmp(status->name, name) == 0)
 			return status->value;
-	return NULL;
+	return nullptr;
 }
 
 static int begin(void *plugin)
@@ -98,7 +94,7 @@ static int begin(void *plugin)
 	unacknowledged = counter_find("semisync_source.so", "Rpl_semi_sync_source_no_tx");
 	if (!unacknowledged)
 		unacknowledged = counter_find("semisync_master.so", "Rpl_semi_sync_master_no_tx");
-	bool sees_shutdown = is_57() || &connection_events_loop_aborted_flag != NULL;
+	bool sees_shutdown = is_57() || &connection_events_loop_aborted_flag != nullptr;
 	if (!unacknowledged || !sees_shutdown) {
 		fputs("systole_mysql.so lacks the plugin of semi-sync, or does not know this version of MySQL.\n", stderr);
 		return 1;
@@ -112,7 +108,7 @@ static int end(void *plugin)
 	/* If that file stayed loaded, its destructors would run at exit, after the Performance Schema's end. MySQL 5.7 then crashes. */
 	if (semisync_library)
 		dlclose(semisync_library);
-	semisync_library = NULL;
+	semisync_library = nullptr;
 	return 0;
 }
 

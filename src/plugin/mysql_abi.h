@@ -1,6 +1,5 @@
 /* mysql_abi.h - what the plugin needs of MySQL's binary interface, from 5.7 to 9: one file serves them all. */
-#ifndef SYSTOLE_PLUGIN_MYSQL_ABI_H
-#define SYSTOLE_PLUGIN_MYSQL_ABI_H
+#pragma once
 
 #include <stdint.h>
 
@@ -83,5 +82,3 @@ extern char opt_plugin_dir[];
 /* Set when a shutdown begins. MySQL 5.7 has only the first, and later versions only the second. */
 extern volatile char abort_loop __attribute__((weak));
 extern volatile int32_t connection_events_loop_aborted_flag __attribute__((weak));
-
-#endif

@@ -1,7 +1,6 @@
 #include "outsider.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 
@@ -14,7 +13,7 @@ static struct text_option account_option = {.flags = OPTION_STARTUP_TEXT,
 					    .help = "Only replicas of this account acknowledge commits",
 					    .value = &replication_account};
 
-struct text_option *outsider_options[] = {&account_option, &site_account_option, &admission_file_option, NULL};
+struct text_option *outsider_options[] = {&account_option, &site_account_option, &admission_file_option, nullptr};
 
 /* The IDs of outsiders' sessions, each at its remainder. An entry is needed only for the few statements with which a replica begins. */
 #define PLACES 1024

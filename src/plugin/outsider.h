@@ -2,8 +2,7 @@
  *
  * A server counts every replica that offers acknowledgements. But a replica first asks whether its source has semi-sync, by the name of a
  * variable, and replicates without it if there is no such variable. So the plugin spoils that name in the question of an outsider. */
-#ifndef SYSTOLE_PLUGIN_OUTSIDER_H
-#define SYSTOLE_PLUGIN_OUTSIDER_H
+#pragma once
 
 #include "common.h"
 
@@ -17,5 +16,3 @@ void outsider_received(struct session *session, unsigned long session_id, char *
 
 /* Returns the name of the session's account, or NULL. The plugin of each server defines it. */
 const char *session_account(struct session *session);
-
-#endif

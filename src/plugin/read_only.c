@@ -45,7 +45,7 @@ static uint64_t *privileges_behind(char *account)
 
 /* Between two statements of one command, the session still shows the text of the first. The second reaches the check of read_only without
  * a further stage, so a statement of upkeep must not count any more once it has ended. */
-static _Thread_local const char *ended_text;
+static thread_local const char *ended_text;
 
 void read_only_ended(const char *text)
 {
@@ -55,7 +55,7 @@ void read_only_ended(const char *text)
 void read_only_received(struct session *session, const char *text, size_t length)
 {
 	size_t ignored;
-	ended_text = NULL;
+	ended_text = nullptr;
 	if (length >= strlen(DECLARATION) && memcmp(text, DECLARATION, strlen(DECLARATION)) == 0)
 		*privileges_behind(thd_priv_user(session, &ignored)) |= DECLARED;
 }
@@ -76,7 +76,7 @@ static bool keeps_privileges(const struct session *session, const struct sender 
 
 void read_only_enforce(struct session *session)
 {
-	static _Thread_local struct sender sender;
+	static thread_local struct sender sender;
 	size_t name_length;
 	char *account = thd_priv_user(session, &name_length);
 	if (!account)
@@ -85,7 +85,7 @@ void read_only_enforce(struct session *session)
 	const struct string *statement = thd_query_string(session);
 	/* Each command begins with a stage that has no text. Later, the account may be the definer of a routine or trigger. */
 	if (!statement->text) {
-		ended_text = NULL;
+		ended_text = nullptr;
 		sender = (struct sender){
 		    .is_server = name_length == 0, .is_local = !thd_client_ip(session), .is_declared = *privileges & DECLARED};
 	}

@@ -6,8 +6,7 @@
  *  2. at the unix socket, Systole's sessions, and those with sql_log_bin=0, such as mariadb-upgrade's;
  *  3. statements of upkeep, such as the one that switches read_only off.
  * This guards against mistakes. It is no barrier to somebody who has these privileges. */
-#ifndef SYSTOLE_PLUGIN_READ_ONLY_H
-#define SYSTOLE_PLUGIN_READ_ONLY_H
+#pragma once
 
 #include "mariadb_abi.h"
 
@@ -22,5 +21,3 @@ void read_only_ended(const char *text);
 
 /* Withholds the privileges, or gives them back, for what the session does now. The server may hold any lock during this call. */
 void read_only_enforce(struct session *session);
-
-#endif

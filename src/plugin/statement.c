@@ -87,7 +87,7 @@ static bool is_one_of(const char *at, const char *end, const char *const *words)
 	return false;
 }
 
-#define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define WORDS(...) ((const char *const[]){__VA_ARGS__, nullptr})
 
 bool statement_is_upkeep(const char *text, size_t length)
 {

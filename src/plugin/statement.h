@@ -1,8 +1,6 @@
 /* statement.h - what kind a statement is, by its first words. Pure; the text is a client's, and has no NUL at its end. */
-#ifndef SYSTOLE_PLUGIN_STATEMENT_H
-#define SYSTOLE_PLUGIN_STATEMENT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum kill_kind {
@@ -15,5 +13,3 @@ enum kill_kind kill_read(const char *text, size_t length, const char **ret_rest)
 
 /* Tells whether a statement looks after the server or its tables, as administrators do on a replica, and is no write of an application. */
 bool statement_is_upkeep(const char *text, size_t length);
-
-#endif

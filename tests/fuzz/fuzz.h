@@ -1,7 +1,6 @@
 /* fuzz.h - one harness a parser. Built twice: as a libFuzzer target (configure --enable-fuzzers), and with replay.c as a test that runs
  * it over tests/fuzz/seeds/<fuzz_name>. A harness asserts what must hold for every input; it never looks at the outside world. */
-#ifndef SYSTOLE_TESTS_FUZZ_H
-#define SYSTOLE_TESTS_FUZZ_H
+#pragma once
 
 #include <stddef.h>
 #include <stdint.h>
@@ -24,5 +23,3 @@ static inline char *fuzz_text(const uint8_t *data, size_t size)
 {
 	return str_ndup((const char *)data, size);
 }
-
-#endif

@@ -36,7 +36,7 @@ static void cut(const uint8_t *data, size_t size)
 					       "7354e13d-e995-11f1-a505-0281d088c9b4:1-563");
 	struct tail tail;
 	tail_find(data, size, held, &tail);
-	MUST((tail.state == TAIL_CUT) == (tail.gtids != NULL) && (tail.state == TAIL_OTHER) == (tail.reason != NULL));
+	MUST((tail.state == TAIL_CUT) == (tail.gtids != nullptr) && (tail.state == TAIL_OTHER) == (tail.reason != nullptr));
 	if (tail.state == TAIL_CUT)
 		MUST(tail.count > 0 && tail.at >= binlog_head(data, size) && binlog_head(data, size) > 0 && tail.at < size);
 	free(tail.gtids);

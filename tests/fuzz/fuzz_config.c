@@ -25,12 +25,12 @@ static void sysvars(const struct sysvars *list)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	_cleanup_free_ char *text = fuzz_text(data, size);
-	char *env[33] = {NULL}, *save = NULL;
+	char *env[33] = {nullptr}, *save = nullptr;
 	size_t count = 0;
 	struct config config;
 	struct error err = {.sentence = ""};
 
-	for (char *line = strtok_r(text, "\n", &save); line && count < 32; line = strtok_r(NULL, "\n", &save))
+	for (char *line = strtok_r(text, "\n", &save); line && count < 32; line = strtok_r(nullptr, "\n", &save))
 		env[count++] = line;
 	if (config_load(env, &config, &err)) {
 		MUST(*err.sentence && (err.code == OCF_ERR_CONFIGURED || err.code == OCF_ERR_ARGS));

@@ -17,7 +17,7 @@ static void account(const struct account *account, bool password_needed)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	_cleanup_free_ char *text = fuzz_text(data, size);
-	struct credentials credentials = {.administration.user = NULL};
+	struct credentials credentials = {.administration.user = nullptr};
 	struct error err = {.sentence = ""};
 
 	if (credentials_parse("file", text, &credentials, &err)) {

@@ -22,13 +22,13 @@ static void values(const char *text)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	_cleanup_free_ char *text = fuzz_text(data, size), *printed = NULL;
+	_cleanup_free_ char *text = fuzz_text(data, size), *printed = nullptr;
 	struct strbuf line = {0};
-	struct fields fields = {.items = NULL, .count = 99};
+	struct fields fields = {.items = nullptr, .count = 99};
 
 	values(text);
 	if (!fields_parse(text, &fields)) {
-		MUST(fields.items == NULL && fields.count == 99);
+		MUST(fields.items == nullptr && fields.count == 99);
 		return 0;
 	}
 	MUST(fields.count <= FIELDS_MAX);

@@ -15,11 +15,11 @@ static void same(const struct gtid_set *a, const struct gtid_set *b)
 static struct gtid_set *parse(enum gtid_flavour flavour, const char *text)
 {
 	struct gtid_set *set = gtid_set_parse(flavour, text);
-	_cleanup_gtid_ struct gtid_set *again = NULL;
-	_cleanup_free_ char *canonical = NULL, *canonical_again = NULL;
+	_cleanup_gtid_ struct gtid_set *again = nullptr;
+	_cleanup_free_ char *canonical = nullptr, *canonical_again = nullptr;
 
 	if (!set)
-		return NULL;
+		return nullptr;
 	canonical = gtid_set_format(set);
 	again = gtid_set_parse(flavour, canonical);
 	if (!again) {
@@ -35,10 +35,11 @@ static struct gtid_set *parse(enum gtid_flavour flavour, const char *text)
 
 static void pair(enum gtid_flavour flavour, const char *one, const char *other)
 {
-	_cleanup_gtid_ struct gtid_set *a = parse(flavour, one), *b = parse(flavour, other), *both = NULL, *reverse = NULL, *rest = NULL;
-	_cleanup_free_ char *missing = NULL, *position = NULL;
+	_cleanup_gtid_ struct gtid_set *a = parse(flavour, one), *b = parse(flavour, other), *both = nullptr, *reverse = nullptr,
+				       *rest = nullptr;
+	_cleanup_free_ char *missing = nullptr, *position = nullptr;
 
-	MUST(gtid_set_contains(a, a) == (a != NULL));
+	MUST(gtid_set_contains(a, a) == (a != nullptr));
 	position = gtid_set_position(a);
 	if (!a || !b) {
 		MUST(gtid_set_compare(a, b) == GTID_RELATION_UNKNOWN);
@@ -64,7 +65,7 @@ static void pair(enum gtid_flavour flavour, const char *one, const char *other)
 /* The text up to a '|' against the text after it. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	_cleanup_free_ char *text = fuzz_text(data, size), *one = NULL;
+	_cleanup_free_ char *text = fuzz_text(data, size), *one = nullptr;
 	size_t length = strcspn(text, "|");
 	const char *other = text[length] ? text + length + 1 : "";
 

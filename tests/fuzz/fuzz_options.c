@@ -33,14 +33,14 @@ static void launch(const struct user_options *options, enum gtid_flavour flavour
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	_cleanup_free_ char *text = fuzz_text(data, size);
-	struct config config = {.binary = NULL};
+	struct config config = {.binary = nullptr};
 	struct user_options options;
 
 	user_options_parse(text, &options);
 	for (size_t i = 0; i < options.count; i++) {
 		MUST(options.items[i].name && options.items[i].value);
 		MUST(!strpbrk(options.items[i].name, "-=ABCDEFGHIJKLMNOPQRSTUVWXYZ"));
-		MUST(user_options_get(&options, options.items[i].name) != NULL);
+		MUST(user_options_get(&options, options.items[i].name) != nullptr);
 	}
 	unsigned long id = server_id_choose(&config, &options);
 	MUST(id >= 1 && id <= UINT32_MAX);

@@ -7,7 +7,7 @@ const char fuzz_name[] = "record";
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	_cleanup_free_ char *text = fuzz_text(data, size), *printed = NULL;
+	_cleanup_free_ char *text = fuzz_text(data, size), *printed = nullptr;
 	struct record record = {.epoch = 42}, again;
 
 	if (!record_parse(text, &record)) {

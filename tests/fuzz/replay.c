@@ -67,7 +67,7 @@ int main(int argc, char **argv)
 	_cleanup_free_ char *directory =
 	    argc > 1 ? str_dup(argv[1]) : str_printf("%s/tests/fuzz/seeds/%s", source ? source : ".", fuzz_name);
 	struct dirent **seeds;
-	int count = 0, failed = 0, found = scandir(directory, &seeds, NULL, alphasort);
+	int count = 0, failed = 0, found = scandir(directory, &seeds, nullptr, alphasort);
 
 	if (found < 0) {
 		printf("Bail out! %s: %s\n", directory, strerror(errno));

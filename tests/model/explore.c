@@ -25,7 +25,7 @@ struct explorer {
 /* Address space only: the kernel gives memory when it is written to. */
 static void *reserve(uint64_t bytes)
 {
-	void *memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	void *memory = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (memory == MAP_FAILED) {
 		perror("no address space");
 		exit(2);
@@ -163,7 +163,7 @@ static void tell(struct explorer *e)
 	for (unsigned i = 0; i < length; i++) {
 		struct state from;
 		struct replay replay = {
-		    .explorer = e, .told = &trace[i], .wanted = i + 1 < length ? e->states + chain[i + 1] * e->size : NULL};
+		    .explorer = e, .told = &trace[i], .wanted = i + 1 < length ? e->states + chain[i + 1] * e->size : nullptr};
 		struct expansion x = {.from = &from, .found = replay_found, .context = &replay};
 		state_unpack(&from, e->states + chain[i] * e->size);
 		memcpy(trace[i].name, name, sizeof(name));
@@ -215,5 +215,5 @@ void explore(uint64_t states_max, struct outcome *ret_outcome)
 void outcome_done(struct outcome *outcome)
 {
 	free(outcome->trace);
-	outcome->trace = NULL;
+	outcome->trace = nullptr;
 }

@@ -1,10 +1,8 @@
 /* model.h - the durability protocol as states and steps, for a checker that visits every one of them within bounds. It models the rules,
  * not the program: nothing of src/ is in it. A node's name is its index; what it would write with fsync survives its crash, and
  * nothing else does. */
-#ifndef SYSTOLE_TESTS_MODEL_H
-#define SYSTOLE_TESTS_MODEL_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -504,5 +502,3 @@ struct told {
 };
 void explore(uint64_t states_max, struct outcome *ret_outcome);
 void outcome_done(struct outcome *outcome);
-
-#endif

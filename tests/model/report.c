@@ -331,11 +331,12 @@ static int usage(void)
 int main(int argc, char **argv)
 {
 	static const struct option long_options[] = {
-	    {"long", no_argument, NULL, 'l'},	    {"traces", no_argument, NULL, 't'},	      {"bounds", required_argument, NULL, 'b'},
-	    {"drop", required_argument, NULL, 'd'}, {"states", required_argument, NULL, 's'}, {NULL, 0, NULL, 0},
+	    {"long", no_argument, nullptr, 'l'},	 {"traces", no_argument, nullptr, 't'},
+	    {"bounds", required_argument, nullptr, 'b'}, {"drop", required_argument, nullptr, 'd'},
+	    {"states", required_argument, nullptr, 's'}, {nullptr, 0, nullptr, 0},
 	};
 	struct options options = {.states_max = 40000000};
-	for (int option; (option = getopt_long(argc, argv, "", long_options, NULL)) != -1;) {
+	for (int option; (option = getopt_long(argc, argv, "", long_options, nullptr)) != -1;) {
 		switch (option) {
 		case 'l':
 			options.all = true;
@@ -352,7 +353,7 @@ int main(int argc, char **argv)
 				return usage();
 			break;
 		case 's':
-			options.states_max = strtoull(optarg, NULL, 10);
+			options.states_max = strtoull(optarg, nullptr, 10);
 			break;
 		default:
 			return usage();

@@ -186,5 +186,5 @@ const struct config *model_config(const char *name)
 	for (unsigned i = 0; i < model_config_count; i++)
 		if (strcmp(model_configs[i].name, name) == 0)
 			return &model_configs[i];
-	return NULL;
+	return nullptr;
 }

@@ -79,7 +79,7 @@ static int replica_check(int listener, const char *address, int *ret_replica)
 	char byte;
 	int replica = *ret_replica = connect_begin(SERVER_USER, address, SOURCE_PORT);
 	expect_held(listener, true, "a SYN is held");
-	int source = accept(listener, NULL, NULL);
+	int source = accept(listener, nullptr, nullptr);
 	expect(write(source, "t", 1) == 1 && is_readable(replica, ARRIVAL_MS) && read(replica, &byte, 1) == 1, "the source's data arrives");
 	expect(!is_readable(queue.fd, SILENCE_MS), "a segment without data is not queued");
 	expect(write(replica, "a", 1) == 1, "a write");
@@ -92,7 +92,7 @@ static void expect_passes(int listener, uid_t user, uint16_t port, const char *w
 {
 	int client = connect_begin(user, "::1", port);
 	expect(is_readable(listener, ARRIVAL_MS), what);
-	int server = accept(listener, NULL, NULL);
+	int server = accept(listener, nullptr, nullptr);
 	expect(write(client, "a", 1) == 1 && is_readable(server, ARRIVAL_MS), what);
 }
 

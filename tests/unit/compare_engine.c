@@ -62,7 +62,7 @@ static void pass(struct comparison *comparison)
 static int passes(struct context *ctx, const struct peer_facts *servers, char **words)
 {
 	struct comparison *comparison = comparison_open(ctx, &servers[0], (const struct peer_facts *[]){&servers[1], &servers[2]}, NODES);
-	comparison_restrict(comparison, words[0], NULL);
+	comparison_restrict(comparison, words[0], nullptr);
 	for (uint64_t left = number_or(words[1], 0); left; left--)
 		pass(comparison);
 	comparison_close(comparison);
@@ -106,7 +106,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "%s\n", err.sentence);
 		return 1;
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++)
+	for (size_t i = 0; i < countof(servers); i++)
 		servers[i] = (struct peer_facts){.name = argv[3 + i], .address = argv[3 + i], .port = 3306};
 	awaits_a_line = str_equal(argv[6], "stepped");
 	if (awaits_a_line || str_equal(argv[6], "passes"))

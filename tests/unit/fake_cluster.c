@@ -195,7 +195,7 @@ static void bans_add(struct strbuf *xml)
 	    {"location-rule", "<rsc_location id='near' rsc='db-clone'><rule role='Promoted' score='-INFINITY'>"
 			      "<expression attribute='#id' operation='gt' value='2'/></rule></rsc_location>"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(bans); i++)
+	for (size_t i = 0; i < countof(bans); i++)
 		if (is(bans[i][0]))
 			strbuf_add(xml, bans[i][1]);
 }
@@ -352,7 +352,7 @@ char *__wrap_corosync_quorum_status(void)
 {
 	if (is("primary-departed"))
 		return str_dup("Quorum: 2\n 1 1 node1\n 3 1 node3\n");
-	return str_dup(is("qdevice") && has_quorum() ? "Quorum: 2\n 1 1 A,V,NMW node1\n 2 1 A,V,NMW node2\n 0 1 Qdevice\n" : NULL);
+	return str_dup(is("qdevice") && has_quorum() ? "Quorum: 2\n 1 1 A,V,NMW node1\n 2 1 A,V,NMW node2\n 0 1 Qdevice\n" : nullptr);
 }
 
 int __wrap_cluster_group_claim(const char *group, const char *label, uint64_t deadline_ms, struct error *err)
@@ -380,7 +380,7 @@ static const char *login_error(const char *arguments)
 		return "Host key for node2 has changed and you have requested strict checking.\r\nHost key verification failed.\r\n";
 	return is("no-sudo") ? "sudo: a password is required\n"
 	       : is("port")  ? "ssh: connect to host node2 port 22: Connection refused\r\n"
-			     : NULL;
+			     : nullptr;
 }
 
 /* Answers ports_try. In the situation "firewall", node2 drops TCP 2224 and rejects all else but TCP 3306. */
@@ -388,8 +388,8 @@ static char *ports_answer(const char *call)
 {
 	_cleanup_(words_clear) struct words words = {0};
 	struct strbuf out = {0};
-	(void)words_split(call, " ;", &words, NULL);
-	for (char *rest = NULL, *target = strtok_r(words.items[2], " ", &rest); target; target = strtok_r(NULL, " ", &rest)) {
+	(void)words_split(call, " ;", &words, nullptr);
+	for (char *rest = nullptr, *target = strtok_r(words.items[2], " ", &rest); target; target = strtok_r(nullptr, " ", &rest)) {
 		bool guarded = is("firewall") && strstr(target, "/node2") && !str_starts(target, "tcp/3306");
 		strbuf_addf(&out, "%s=%s\n", target, !guarded ? "arrives" : str_starts(target, "tcp/2224") ? "closed" : "vanishes");
 	}
@@ -426,7 +426,7 @@ static const char *script_error(const char *arguments, const char *name)
 	    {"no-server", "files_require", " is not there", "/usr/sbin/mysqld", ""},
 	};
 	static char text[256];
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		const char *said = strstr(remote_scripts, rows[i][2]);
 		if (!said || !is(rows[i][0]) || !str_equal(name, rows[i][1]) || !is_newcomer(arguments))
 			continue;
@@ -434,7 +434,7 @@ static const char *script_error(const char *arguments, const char *name)
 		return text;
 	}
 	return str_equal(name, "options_check") && is("bad-options") && strstr(arguments, "node3") ? "unknown variable 'max_conections=9'"
-												   : NULL;
+												   : nullptr;
 }
 
 /* Answers the call at the end of a script. Returns its error, or NULL. */
@@ -448,7 +448,7 @@ static const char *script_answer(const char *arguments, const char *script, char
 	bool counts_tables = strstr(call, "SELECT COUNT");
 	if (!str_in_list(READ_ONLY_CALLS, name) && !strstr(call, "--dry-run") && !counts_tables)
 		change_note();
-	_cleanup_free_ char *ports = str_equal(name, "ports_try") ? ports_answer(call) : NULL,
+	_cleanup_free_ char *ports = str_equal(name, "ports_try") ? ports_answer(call) : nullptr,
 			    *address = str_printf("10.0.1.1%c", strstr(arguments, "node") ? strstr(arguments, "node")[4] : '1');
 	if (ports || str_equal(name, "ports_collect"))
 		output = ports ? ports : is("old-channel") ? "" : "arrives complete ";
@@ -489,8 +489,8 @@ int __wrap_proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int
 	struct words words = {(char **)helper->argv, 0};
 	while (words.items[words.count])
 		words.count++;
-	_cleanup_free_ char *arguments = words_joined(&words), *input = mem_alloc(TEXT_MAX), *output = NULL;
-	const char *error = strstr(arguments, " ssh ") ? login_error(arguments) : NULL;
+	_cleanup_free_ char *arguments = words_joined(&words), *input = mem_alloc(TEXT_MAX), *output = nullptr;
+	const char *error = strstr(arguments, " ssh ") ? login_error(arguments) : nullptr;
 	if (is("booting") && strstr(arguments, "list-jobs")) {
 		*ret_output = str_dup("JOB UNIT              TYPE  STATE\n97  pacemaker.service start running\n\n1 jobs listed.\n");
 		*ret_errors = str_dup("");
@@ -531,7 +531,7 @@ int __wrap_file_read_secret(const char *path, size_t max, char **ret_text, struc
 {
 	const char *site = has_other_site() ? "[site]\nuser=site\npassword=three\n" : "";
 	*ret_text = strstr(path, ".next")
-			? NULL
+			? nullptr
 			: str_printf("[administration]\nuser=systole\npassword=one\n[replication]\nuser=repl\npassword=two\n%s", site);
 	return 0;
 }
@@ -545,7 +545,7 @@ int __real_getaddrinfo(const char *name, const char *service, const struct addri
 int __wrap_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **ret)
 {
 	const char *address = str_equal(name, "node1") ? "127.0.0.1" : str_starts(name, "node") ? "203.0.113.250" : name;
-	return __real_getaddrinfo(address, NULL, &(struct addrinfo){.ai_flags = AI_NUMERICHOST}, ret);
+	return __real_getaddrinfo(address, nullptr, &(struct addrinfo){.ai_flags = AI_NUMERICHOST}, ret);
 }
 
 /* Says yes, unless the user "declines". In the situation "changes", a failover happens while the question is open. */
@@ -561,8 +561,8 @@ bool __wrap_prompt_confirm(void)
 struct sql *__wrap_server_open(struct context *ctx, const struct node_view *node)
 {
 	struct server_version version;
-	ctx->dialect = server_version_parse("10.11.6-MariaDB", &version) ? dialect_for(&version) : NULL;
-	return NULL;
+	ctx->dialect = server_version_parse("10.11.6-MariaDB", &version) ? dialect_for(&version) : nullptr;
+	return nullptr;
 }
 
 int __wrap_provision_check(struct context *ctx, const struct peer_facts *donor, struct error *err)
@@ -590,10 +590,10 @@ void __wrap_other_site_gather(struct database *database)
 {
 	if (!has_other_site())
 		return;
-	const struct site_answer answer = __wrap_other_site_ask(database, NULL, 0);
+	const struct site_answer answer = __wrap_other_site_ask(database, nullptr, 0);
 	database->site.position = answer.position;
 	database->site.epoch = answer.epoch;
-	database->site.error = answer.position ? NULL : str_dup(answer.err.sentence);
+	database->site.error = answer.position ? nullptr : str_dup(answer.err.sentence);
 }
 
 static enum contact server_contact(int node)
@@ -656,7 +656,7 @@ int __wrap_survivors_print(struct job *job, const char *self)
 
 int __wrap_context_find_dialect(struct context *ctx, struct error *err)
 {
-	return __wrap_server_open(ctx, NULL) != NULL;
+	return __wrap_server_open(ctx, nullptr) != nullptr;
 }
 
 int __wrap_restoring_open(struct restoring *restoring, struct job *job)
@@ -696,12 +696,12 @@ static int command_line_run(const char *line)
 	_cleanup_(words_clear) struct words words = {0};
 	struct request request = {0};
 	const struct command *command;
-	situation = *line == '[' ? str_ndup(line + 1, strcspn(line + 1, "]")) : NULL;
+	situation = *line == '[' ? str_ndup(line + 1, strcspn(line + 1, "]")) : nullptr;
 	down = is("interrupted") || is_kept_out() ? 3 : 0;
 	node_count += is("four") + 2 * is("five") - is("pair") - 2 * is("single");
 	primary -= is("single") + is("failed-over") + 2 * (is("standby-site") || is("adopting"));
-	if (words_split(strstr(line, "systole"), " ", &words, NULL) ||
-	    options_parse((int)words.count, words.items, &command, &request, NULL))
+	if (words_split(strstr(line, "systole"), " ", &words, nullptr) ||
+	    options_parse((int)words.count, words.items, &command, &request, nullptr))
 		abort();
 	int status = command_run(command, &request);
 	fputs(changes ? FAKE_CHANGED : "", stdout);
@@ -712,11 +712,11 @@ char *fake_run(const char *line, unsigned int interrupt_at)
 {
 	_cleanup_free_ char *screen = mem_alloc(TEXT_MAX);
 	int output = memfd_create("screen", 0), status = 0;
-	fflush(NULL);
+	fflush(nullptr);
 	if (fork() == 0) {
 		dup2(output, STDOUT_FILENO);
 		dup2(output, STDERR_FILENO);
-		setvbuf(stdout, NULL, _IONBF, 0);
+		setvbuf(stdout, nullptr, _IONBF, 0);
 		signal(SIGSEGV, SIG_DFL);
 		clearenv();
 		int password = strstr(line, "systole adopt") ? memfd_create("password", 0) : -1;

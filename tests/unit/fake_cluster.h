@@ -1,9 +1,6 @@
 /* fake_cluster.h - a cluster in memory, in place of Pacemaker, ssh, the servers and the clock. The command runs on node1, and node2 is the
  * primary, unless the cluster is "single" or a "standby-site". */
-#ifndef SYSTOLE_TESTS_FAKE_CLUSTER_H
-#define SYSTOLE_TESTS_FAKE_CLUSTER_H
-
-#include <stdbool.h>
+#pragma once
 
 #define FAKE_CHANGED "(the cluster was changed)\n"
 
@@ -12,5 +9,3 @@
 char *fake_run(const char *line, unsigned int interrupt_at);
 /* Tells whether the situation has this word. */
 bool fake_is(const char *word);
-
-#endif

@@ -71,7 +71,7 @@ static char *results_text(void)
 	struct comparison comparison = {reference, {names[0], names[1], names[2]}, .count = fake_is("adopting") || fake_is("four") ? 3 : 2};
 	struct compare_step step = {0};
 	uint64_t then = hours_ago(3);
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		comparison.is_left_out[i] = named_is(names[i], "old");
 		results_data_set(&results, names[i], named_is(names[i], "copied") ? 2 : 1);
 	}
@@ -185,7 +185,7 @@ struct reads_counter *__wrap_reads_counter_open(struct context *ctx, const struc
 						const struct peer_facts *const *nodes, size_t node_count, const struct compare_place *place,
 						bool is_hurried)
 {
-	return NULL;
+	return nullptr;
 }
 
 void __wrap_reads_counter_close(struct reads_counter *counter)
@@ -226,7 +226,7 @@ void __wrap_comparison_step(struct comparison *comparison, const struct compare_
 	static const char *const tables[][2] = {{"log", "a\"b\033"}, {"log", "items"},	  {"shop", "items"},   {"shop", "orders"},
 						{"wiki", "search1"}, {"wiki", "search2"}, {"wiki", "search3"}, {"wiki", "search4"},
 						{"wiki", "search5"}, {"wiki", "search6"}, {"wiki", "search7"}};
-	size_t chunk = place->key ? strlen(place->key) : 0, count = fake_is("myisam") ? ARRAY_LENGTH(tables) : 4;
+	size_t chunk = place->key ? strlen(place->key) : 0, count = fake_is("myisam") ? countof(tables) : 4;
 	while (chunk / 2 < count && ((comparison->schema && !str_equal(comparison->schema, tables[chunk / 2][0])) ||
 				     (comparison->table && !str_equal(comparison->table, tables[chunk / 2][1]))))
 		chunk += 2;

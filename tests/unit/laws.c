@@ -180,7 +180,7 @@ static bool voters_may_be(uint64_t number)
 static bool drained(void)
 {
 	if (facts.server.has_source == TRI_NO)
-		return facts.server.executed != NULL;
+		return facts.server.executed != nullptr;
 	return facts.server.has_source == TRI_YES && gtid_set_contains(facts.server.executed, facts.server.received);
 }
 
@@ -259,12 +259,12 @@ static const char *election_law(void)
 	}
 	if (empty) {
 		LAW(sets == config.instance.clone_max);
-		return NULL;
+		return nullptr;
 	}
 	/* An empty set may be that of a new disk: it counts where nobody is missing. */
 	LAW((sets >= voters() ? sets : with_data) >= sets_needed());
 	LAW(newest()->mode != RECORD_ALONE || holds_what_was_taken_alone());
-	return NULL;
+	return nullptr;
 }
 
 /* Creating the accounts is a write, too. */
@@ -272,7 +272,7 @@ static const char *write_law(void)
 {
 	LAW(facts.server.state == SERVER_UP && facts.server.writable == TRI_NO);
 	LAW(facts.worker == TRI_NO && facts.filling != TRI_YES);
-	LAW(facts.server.executed != NULL);
+	LAW(facts.server.executed != nullptr);
 	LAW(facts.server.has_source == TRI_NO);
 	LAW(facts.server.data_epoch_known == TRI_YES);
 	LAW(!config.instance.clustered || facts.quorum == TRI_YES);
@@ -285,7 +285,7 @@ static const char *write_law(void)
 	LAW(!config.instance.clustered || facts.marked != TRI_UNKNOWN || facts.round_begun == TRI_YES);
 	LAW(!config.instance.clustered || gtid_set_empty(facts.server.executed) || newest()->mode != RECORD_ALONE ||
 	    holds_what_was_taken_alone());
-	return NULL;
+	return nullptr;
 }
 
 static bool waits_for_acknowledgers(void)
@@ -365,7 +365,7 @@ static const char *primary_law(void)
 	LAW(facts.server.state == SERVER_UP && facts.server.writable == TRI_YES && facts.server.waiting_known == TRI_YES);
 	LAW(facts.local_role == ROLE_PRIMARY && facts.primary_epoch > 0);
 	LAW(!superseded(facts.primary_epoch));
-	return NULL;
+	return nullptr;
 }
 
 static const char *mark_law(enum decision decision, const struct verdict *v)
@@ -417,7 +417,7 @@ static const char *only_instance_law(void)
 	LAW(facts.local_role == ROLE_PRIMARY && facts.primary_epoch > 0);
 	LAW(facts.server.source_on == TRI_NO ||
 	    (facts.server.source_on == TRI_YES && facts.server.waiting_known == TRI_YES && facts.server.clients == 0));
-	return NULL;
+	return nullptr;
 }
 
 static const char *release_law(enum decision decision)
@@ -450,7 +450,7 @@ static const char *record_law(enum decision decision, const struct verdict *v)
 	if (decision == KEEP) {
 		LAW(facts.peers_known == TRI_YES);
 		LAW(memcmp(record, newest(), sizeof(*record)) == 0);
-		return NULL;
+		return nullptr;
 	}
 	/* A newer one that others show is kept first. */
 	LAW(newer(record, newest()) || newer(newest(), &facts.record));
@@ -499,7 +499,7 @@ static const char *synced_law(const struct verdict *v)
 		LAW(facts.promised == 0 && !forgetful() && v->number >= newest()->epoch);
 		for (size_t i = 0; i < facts.peer_count; i++)
 			LAW(peers[i].role == ROLE_LEAF || v->number >= peers[i].promised);
-		return NULL;
+		return nullptr;
 	}
 	LAW(peers[0].role != ROLE_UNKNOWN);
 	LAW(v->number >= peers[0].promised && v->number >= facts.promised);
@@ -508,18 +508,18 @@ static const char *synced_law(const struct verdict *v)
 	LAW(v->number == peers[0].promised || v->number == facts.promised ||
 	    (v->number == peers[0].report_epoch && facts.synced == TRI_NO));
 	LAW(facts.synced == TRI_NO || v->number > facts.promised);
-	return NULL;
+	return nullptr;
 }
 
 /* Whoever sees a newer record than its own keeps it, and of two nodes each promises what the other has. */
 static const char *kept_law(void)
 {
 	if (!config.instance.clustered || facts.peers_known != TRI_YES)
-		return NULL;
+		return nullptr;
 	LAW(!newer(newest(), &facts.record));
 	LAW(config.instance.clone_max != 2 || peers[0].role == ROLE_UNKNOWN ||
 	    (facts.synced != TRI_NO && peers[0].promised <= facts.promised));
-	return NULL;
+	return nullptr;
 }
 
 /* --- Replication --- */
@@ -575,7 +575,7 @@ static const char *copy_law(enum decision decision, const struct verdict *v)
 
 		LAW(decision == START && facts.server.state == SERVER_DEAD);
 		if (facts.leaving == TRI_YES)
-			return NULL;
+			return nullptr;
 		LAW(facts.damaged == TRI_YES && facts.detached == TRI_YES);
 		LAW(config.provision == PROVISION_AUTO && facts.datadir_empty == TRI_NO && facts.copy_whole != TRI_YES);
 		LAW(primary && primary->record.epoch == primary->epoch);
@@ -589,7 +589,7 @@ static const char *copy_law(enum decision decision, const struct verdict *v)
 		LAW(here && facts.aside == TRI_YES && facts.filling == TRI_NO && !config.keep_old_data &&
 		    (facts.server.lagging == TRI_NO || facts.crowded == TRI_YES) && facts.server.receiver == THREAD_RUNNING &&
 		    facts.server.applier == THREAD_RUNNING);
-	return NULL;
+	return nullptr;
 }
 
 static const char *forget_source_law(enum decision decision)
@@ -600,13 +600,13 @@ static const char *forget_source_law(enum decision decision)
 		LAW(drained() && facts.server.receiver == THREAD_STOPPED);
 		/* In the round: only the candidate, and not before the others have its word. */
 		LAW(decision == PROMOTE || (facts.reported == TRI_YES && str_equal(config.instance.notify_promote, config.instance.node)));
-		return NULL;
+		return nullptr;
 	}
 	/* What it cannot read there the primary has, and enough others. */
 	LAW(facts.server.applier_error && primary && primary->asked == TRI_YES);
 	LAW(gtid_set_contains(primary->position, facts.server.executed) && gtid_set_contains(primary->position, facts.server.received));
 	LAW(others_have_all(primary));
-	return NULL;
+	return nullptr;
 }
 
 /* The other site, when there is nobody of this cluster to follow, and its data are of a later epoch than any primary here has written. */
@@ -624,7 +624,7 @@ static const char *site_law(bool filled)
 	LAW(!filled || !empty || facts.filling == TRI_YES || facts.server.user_data == TRI_NO);
 	LAW(lacks_nothing || asked || facts.filling == TRI_YES || (!filled && site->committing == TRI_YES));
 	LAW(filled || (drained() && facts.filling != TRI_YES));
-	return NULL;
+	return nullptr;
 }
 
 /* Of those that have diverged one gives way when the others cannot make up an election with the primary, and only while all of these are whole, or
@@ -651,7 +651,7 @@ static const char *provision_law(const struct verdict *v)
 	if (!*v->target) {
 		LAW(facts.filling == TRI_YES && !facts_primary(&facts) && facts.worker == TRI_NO);
 		LAW(facts.server.state == SERVER_UP && facts.local_role == ROLE_REPLICA && facts.server.writable == TRI_NO);
-		return NULL;
+		return nullptr;
 	}
 	LAW(primary == &facts.site || (primary && primary->role == ROLE_PRIMARY && primary->epoch >= facts.promised));
 	LAW(facts.local_role == ROLE_REPLICA && facts.server.writable == TRI_NO);
@@ -662,7 +662,7 @@ static const char *provision_law(const struct verdict *v)
 		return site_law(true);
 	LAW(!forgetful());
 	if (facts.filling == TRI_YES)
-		return NULL;
+		return nullptr;
 	if (empty) {
 		LAW(facts.server.user_data == TRI_NO);
 	} else {
@@ -673,7 +673,7 @@ static const char *provision_law(const struct verdict *v)
 		LAW(primary->record.epoch == primary->epoch);
 		LAW(others_have_all(primary) || has_its_turn());
 	}
-	return NULL;
+	return nullptr;
 }
 
 static const char *follow_law(enum decision decision, const struct verdict *v)
@@ -690,7 +690,7 @@ static const char *follow_law(enum decision decision, const struct verdict *v)
 	if (decision == ROUND || decision == PROMOTE) {
 		LAW(facts.round_begun == TRI_YES && source->report_epoch == facts.promised && facts.server.writable == TRI_NO);
 		LAW(gtid_set_contains(source->held, facts.server.executed));
-		return NULL;
+		return nullptr;
 	}
 	/* What it may have acknowledged since it was looked at goes with the relay log. */
 	LAW(facts.server.has_source == TRI_NO || facts.server.receiver != THREAD_RUNNING || facts.server.replica_on == TRI_NO);
@@ -700,7 +700,7 @@ static const char *follow_law(enum decision decision, const struct verdict *v)
 	LAW(source->role == ROLE_PRIMARY && source->epoch >= facts.promised);
 	LAW(source->asked == TRI_YES);
 	LAW(gtid_set_contains(source->position, facts.server.executed) || source->committing == TRI_YES);
-	return NULL;
+	return nullptr;
 }
 
 /* --- What an action may do, and when it may say that it is done --- */
@@ -747,7 +747,7 @@ static const char *deposed_law(const struct verdict *v)
 	if (monitored && facts.server.state == SERVER_UP && facts.server.writable == TRI_YES && facts.local_role == ROLE_PRIMARY &&
 	    facts.peers_known == TRI_YES && superseded(facts.primary_epoch))
 		LAW(v->step == STEP_DONE && v->code == OCF_FAILED_PROMOTED);
-	return NULL;
+	return nullptr;
 }
 
 static const char *healthy_primary_law(void)
@@ -756,10 +756,10 @@ static const char *healthy_primary_law(void)
 
 	LAW(server->state == SERVER_UP && server->writable == TRI_YES && facts.local_role == ROLE_PRIMARY);
 	if (!config.instance.clustered || law_acknowledgers() == 0)
-		return NULL;
+		return nullptr;
 	LAW(waits_for_acknowledgers() && server->clients >= law_acknowledgers());
 	LAW(facts.record.mode != RECORD_ALONE && facts.record.mode != RECORD_UNMARKED);
-	return NULL;
+	return nullptr;
 }
 
 /* A probe, and a monitor of what an administrator has taken into his own hands. */
@@ -775,7 +775,7 @@ static const char *done_law(enum decision decision, const struct verdict *v)
 	if (only_looks(decision)) {
 		LAW(v->code != OCF_RUNNING_PROMOTED || (server->writable == TRI_YES && facts.local_role == ROLE_PRIMARY));
 		LAW(v->code != OCF_NOT_RUNNING || server->state == SERVER_DEAD);
-		return NULL;
+		return nullptr;
 	}
 	if (v->code == OCF_RUNNING_PROMOTED) {
 		LAW(decision == MONITOR);
@@ -784,7 +784,7 @@ static const char *done_law(enum decision decision, const struct verdict *v)
 	if (decision == MONITOR && v->code == OCF_NOT_RUNNING)
 		LAW(server->state == SERVER_DEAD && facts.worker != TRI_YES);
 	if (v->code != OCF_SUCCESS)
-		return NULL;
+		return nullptr;
 	if (decision == STOP)
 		LAW(server->state == SERVER_DEAD && facts.worker == TRI_NO);
 	if (decision == PROMOTE)
@@ -800,7 +800,7 @@ static const char *done_law(enum decision decision, const struct verdict *v)
 		LAW(server->agent_writable != TRI_YES);
 		LAW(server->source_on != TRI_UNKNOWN && server->waiting_known == TRI_YES && server->waiting == 0);
 	}
-	return NULL;
+	return nullptr;
 }
 
 static const char *launch_law(const struct verdict *v)
@@ -813,7 +813,7 @@ static const char *launch_law(const struct verdict *v)
 	if (v->step == STEP_LAUNCH_BEHIND)
 		LAW(facts.local_role == ROLE_PRIMARY && facts.primary_epoch > 0 && facts_primary(&facts) &&
 		    facts_primary(&facts)->epoch > facts.primary_epoch);
-	return NULL;
+	return nullptr;
 }
 
 /* Only what was written before a later promotion, and stands where it was seen. */
@@ -824,7 +824,7 @@ static const char *cut_law(const struct verdict *v)
 	LAW(facts.server.state == SERVER_DEAD && facts.datadir_empty == TRI_NO && facts.peers_known == TRI_YES);
 	LAW(facts.local_role == ROLE_PRIMARY && facts.primary_epoch > 0 && primary && primary->epoch > facts.primary_epoch);
 	LAW(facts.tail == TAIL_CUT && v->number == facts.tail_at && config.durability != DURABILITY_ASYNC);
-	return NULL;
+	return nullptr;
 }
 
 static bool somebody_reported_here(uint64_t epoch)
@@ -856,7 +856,7 @@ static const char *binlogs_law(enum step step)
 	else
 		LAW(binlogs->expire == TRI_YES && !all_here && within && binlogs->scarce != TRI_YES && facts.peers_known == TRI_YES &&
 		    config.binlog_keep_ms > 0);
-	return NULL;
+	return nullptr;
 }
 
 static const char *step_law(enum decision decision, const struct verdict *v)
@@ -902,11 +902,11 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 	case STEP_DEFER:
 		/* No server could be started now. */
 		if (decision == START && (facts.server.state == SERVER_KILLED || facts_disk_hangs(&facts)))
-			return NULL;
+			return nullptr;
 		/* What only this node may have is brought back at once. */
 		LAW(decision != START || newest()->mode != RECORD_ALONE);
 		LAW(decision != START || facts.same_boot == TRI_YES || config.power_safe || facts.damaged == TRI_YES);
-		return NULL;
+		return nullptr;
 	case STEP_FORGET_SOURCE:
 		return forget_source_law(decision);
 	case STEP_SET_ASIDE:
@@ -920,7 +920,7 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		return binlogs_law(v->step);
 	case STEP_DONATE:
 		LAW(server->state == SERVER_UP && server->copy_wanted == TRI_YES && facts.donating == TRI_NO);
-		return NULL;
+		return nullptr;
 	case STEP_KILL_SESSIONS:
 		LAW(server->waiting_known == TRI_YES &&
 		    (server->waiting == 0 || (decision == DEMOTE && facts.stalled == TRI_NO &&
@@ -928,23 +928,23 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		LAW(decision == DEMOTE || server->writable == TRI_NO);
 		LAW(decision != MONITOR || facts.local_role == ROLE_REPLICA);
 		LAW(v->number == (decision == DEMOTE ? 0 : facts.sessions_left));
-		return NULL;
+		return nullptr;
 	case STEP_SEMISYNC_SOURCE_OFF:
 		LAW(server->writable == TRI_NO && facts.local_role == ROLE_REPLICA);
 		LAW(server->waiting_known == TRI_YES && server->waiting == 0);
-		return NULL;
+		return nullptr;
 	case STEP_SHUTDOWN:
 		LAW(server->state != SERVER_UP ||
 		    (server->waiting == 0 && (server->waiting_known == TRI_YES || facts.deadline_near == TRI_YES)));
 		LAW(facts.worker != TRI_YES);
-		return NULL;
+		return nullptr;
 	case STEP_CLOSE_WRITES:
 		LAW(server->writable == TRI_YES || server->agent_writable == TRI_YES);
 		LAW(decision != MONITOR || facts.local_role == ROLE_REPLICA);
-		return NULL;
+		return nullptr;
 	case STEP_SEMISYNC_SOURCE:
 		LAW(v->number == law_acknowledgers() && v->number > 0);
-		return NULL;
+		return nullptr;
 	case STEP_PROMISE:
 		LAW(v->number > facts.promised);
 		LAW(decision != PROMOTE || facts.marked == TRI_UNKNOWN);
@@ -955,14 +955,14 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		LAW(server->writable == TRI_NO && (decision == PROMOTE || facts.local_role != ROLE_PRIMARY));
 		LAW(facts.worker == TRI_NO && facts.filling != TRI_YES);
 		LAW(voters() != 2 || facts.synced == TRI_YES);
-		return NULL;
+		return nullptr;
 	case STEP_REPORT:
 		LAW(facts.round_begun == TRI_YES && facts.promised > 0);
 		LAW(server->has_source == TRI_NO || server->receiver == THREAD_STOPPED);
 		LAW(server->executed && (server->has_source == TRI_NO || server->received));
 		LAW(server->writable == TRI_NO && facts.local_role != ROLE_PRIMARY && facts.worker == TRI_NO);
 		LAW(server->data_epoch_known == TRI_YES && facts.filling != TRI_YES);
-		return NULL;
+		return nullptr;
 	case STEP_NONE:
 		return kept_law();
 	case STEP_COUNT:
@@ -1009,7 +1009,7 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		LAW(decision != MONITOR || (facts.server.state == SERVER_DEAD && facts.patience_over != TRI_YES));
 		break;
 	}
-	return NULL;
+	return nullptr;
 }
 
 void judge(enum decision decision)

@@ -1,6 +1,5 @@
 /* lettered_cluster.h - makes the overview of a cluster from a letter for each node. */
-#ifndef SYSTOLE_TESTS_LETTERED_CLUSTER_H
-#define SYSTOLE_TESTS_LETTERED_CLUSTER_H
+#pragma once
 
 #include "cli/query/gather.h"
 #include "cli/view/judge.h"
@@ -46,7 +45,7 @@ static void cib_read(const char *kinds)
 			    i + 1, kinds[i] != '-', strchr("-j", kinds[i]) ? "down" : "member");
 	strbuf_add(&xml, "</status></cib>");
 	overview_clear(&overview);
-	assert_int_equal(overview_read(xml.text, &overview, NULL), 0);
+	assert_int_equal(overview_read(xml.text, &overview, nullptr), 0);
 	database = overview.databases;
 	nodes = database->nodes;
 }
@@ -71,7 +70,7 @@ static void node_make(struct node_view *node, char kind)
 	if (strchr("-jd", kind))
 		return;
 	node->published = (struct peer_facts){.name = str_dup(node->name), .role = ROLE_REPLICA, .promised = 5};
-	node->receives = tri_of(strchr("RS", kind) != NULL);
+	node->receives = tri_of(strchr("RS", kind) != nullptr);
 	if (strchr("PAV", kind)) {
 		node->published.role = ROLE_PRIMARY;
 		node->published.epoch = 5;
@@ -97,5 +96,3 @@ static void cluster_make(const char *kinds)
 		database->site.address = str_dup("10.0.1.50");
 	record_set(*kinds == 'A' ? "alone" : "majority");
 }
-
-#endif

@@ -1,6 +1,5 @@
 /* network.h - a network without anybody else in it, for tests of what connects to a port. */
-#ifndef SYSTOLE_TESTS_NETWORK_H
-#define SYSTOLE_TESTS_NETWORK_H
+#pragma once
 
 #include <net/if.h>
 #include <sched.h>
@@ -33,5 +32,3 @@ static inline void needs_own_network(void)
 	if (!network_is_own)
 		skip();
 }
-
-#endif

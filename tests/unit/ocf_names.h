@@ -1,6 +1,5 @@
 /* ocf_names.h - the names of exit codes, for golden cases and for the messages of failed tests. */
-#ifndef SYSTOLE_TESTS_OCF_NAMES_H
-#define SYSTOLE_TESTS_OCF_NAMES_H
+#pragma once
 
 #include "base/error.h"
 
@@ -34,5 +33,3 @@ static inline const char *ocf_code_name(enum ocf_code code)
 	}
 	return "not an OCF code";
 }
-
-#endif

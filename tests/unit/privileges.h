@@ -3,8 +3,7 @@
  * Much code only wants to be user 0: it gives its files to root, or starts a program as root. For such code main() calls root_pretend(),
  * and an ordinary user becomes the root of a user namespace. A test that cannot have what it needs is skipped by name, with a needs_
  * function. tests/run is root, and counts a skipped test as failed. */
-#ifndef SYSTOLE_TESTS_PRIVILEGES_H
-#define SYSTOLE_TESTS_PRIVILEGES_H
+#pragma once
 
 #include <fcntl.h>
 #include <sched.h>
@@ -64,5 +63,3 @@ static inline void needs_real_root(void)
 	if (geteuid() != 0 || root_is_pretended)
 		skip();
 }
-
-#endif

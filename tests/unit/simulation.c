@@ -66,7 +66,7 @@ static void clients_write(void)
 			continue;
 		judge_reads(node);
 		if (chance(60) && world.written < room)
-			server_write(node, NULL);
+			server_write(node, nullptr);
 	}
 }
 

@@ -1,8 +1,7 @@
 /* simulation.h - the agent's real decisions in a closed loop. What is around them is simulated from one seed: servers that replicate and wait for
  * acknowledgements, a Pacemaker that runs the actions and loses some, and faults. Only the judge knows what clients were told. Time goes in
  * ticks of 10 ms. Nothing of the machine is used. */
-#ifndef SYSTOLE_TESTS_SIMULATION_H
-#define SYSTOLE_TESTS_SIMULATION_H
+#pragma once
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -399,5 +398,3 @@ void judge_giving_up(const struct node *node);		    /* people are needed to end 
 void judge_reads(const struct node *node);		    /* it serves clients */
 void judge_standing(struct node *node, const struct facts *facts, const struct publication *publication);
 void judge_end(void);
-
-#endif

@@ -83,7 +83,7 @@ static struct config config_of(struct node *node, const struct action *action)
 	config.instance = (struct instance){.resource = path, .node = node->name, .clustered = true, .notify = true};
 	config.instance.clone_max = action->clone_max;
 	config.instance.interval_ms = action->kind == MONITOR && !action->is_probe;
-	config.instance.notify_promote = action->candidate ? action->candidate->name : NULL;
+	config.instance.notify_promote = action->candidate ? action->candidate->name : nullptr;
 	config.instance.notify_active = active;
 	return config;
 }
@@ -112,7 +112,7 @@ static void observe_drain(struct node *node, struct server_facts *server)
 	if (node->drained && world.now - node->drain_at >= SECOND / 4)
 		server->left_ms = left * (uint64_t)(world.now - node->drain_at) * tick_ms / (uint64_t)node->drained + 1;
 	server->lock_known = TRI_YES;
-	server->lock = world.now < node->locked_until ? lock : NULL;
+	server->lock = world.now < node->locked_until ? lock : nullptr;
 }
 
 static void observe_server(struct node *node, unsigned int look, struct facts *facts)
@@ -162,8 +162,9 @@ static void observe_peers(struct node *node, const struct action *action, struct
 	facts->peers = peers;
 	facts->peers_known = looks ? TRI_YES : TRI_UNKNOWN;
 	facts->nodes_known = looks_for_clean ? TRI_YES : TRI_UNKNOWN;
-	facts->source =
-	    facts->witness != TRI_YES && node->leaves & 1u << (node - world.nodes) && !facts_indispensable(&config, facts) ? primary : NULL;
+	facts->source = facts->witness != TRI_YES && node->leaves & 1u << (node - world.nodes) && !facts_indispensable(&config, facts)
+			    ? primary
+			    : nullptr;
 	for (struct node *other = world.nodes; other < world.end; other++) {
 		bool seen = looks && other->shown.name && nodes_meet(node, other), leaf = node->leaves & 1u << (other - world.nodes);
 		bool witness = action->clone_max > 2 && node->witnesses & 1u << (other - world.nodes);
@@ -171,7 +172,7 @@ static void observe_peers(struct node *node, const struct action *action, struct
 			continue;
 		struct peer_facts *peer = &peers[facts->peer_count++];
 		*peer = seen ? other->shown : (struct peer_facts){.name = other->name};
-		peer->source = leaf ? primary : NULL;
+		peer->source = leaf ? primary : nullptr;
 		peer->witness = tri_of(witness);
 		bool idle = other->resource == STOPPED && other->absence && other->action.kind != START && other->action.kind != STOP;
 		peer->idle = looks_for_clean ? tri_of(idle && nodes_meet(node, other) && !has_left(other)) : TRI_UNKNOWN;
@@ -273,7 +274,7 @@ static struct facts observe(struct node *node, const struct action *action)
 	facts.patience_over = tri_of(since >= actions[action->kind].patience);
 	facts.deadline_near = tri_of(since >= actions[action->kind].near);
 	facts.diverged_twice = tri_of(action->differs_since && world.now - action->differs_since > 3 * SECOND / 2);
-	facts.divergence = facts.divergence_noted == TRI_YES ? node->evidence : NULL;
+	facts.divergence = facts.divergence_noted == TRI_YES ? node->evidence : nullptr;
 	if (is_unmanaged())
 		facts.managed = action->look & LOOK_MANAGED ? TRI_NO : TRI_UNKNOWN;
 	facts.told = tri_of(facts.record.epoch && records_equal(&world.property, &facts.record));
@@ -337,7 +338,7 @@ static void source_set(struct node *node, struct node *source)
 	node->source = source;
 	node->received = 0;
 	node->facts.server.receiver = node->facts.server.applier = source ? THREAD_RUNNING : THREAD_STOPPED;
-	node->facts.server.applier_error = node->facts.server.receiver_error = NULL;
+	node->facts.server.applier_error = node->facts.server.receiver_error = nullptr;
 	judge_loss(node, dropped);
 }
 
@@ -371,9 +372,9 @@ static void copy_begin(struct node *node, struct action *action, struct node *do
 		node->aside |= node->logged | node->received;
 		node->facts.aside = TRI_YES;
 	}
-	source_set(node, NULL);
+	source_set(node, nullptr);
 	log_cut(node, 1);
-	rows_are_replaced(node, NULL);
+	rows_are_replaced(node, nullptr);
 	node->facts.filling = TRI_YES;
 	node->facts.generation = 0;
 	node->facts.divergence_noted = TRI_NO;
@@ -483,7 +484,7 @@ static void promise(struct node *node, uint64_t epoch, struct node *candidate)
 	node->shown.name = node->name;
 	node->shown.report_epoch = epoch;
 	node->shown.report_candidate = candidate->name;
-	node->shown.held = node->shown.applied = NULL;
+	node->shown.held = node->shown.applied = nullptr;
 	if (candidate == node)
 		node->round = epoch;
 	if (node->facts.witness == TRI_YES)
@@ -530,7 +531,7 @@ static struct node *node_named(const char *name)
 {
 	if (world.far && str_equal(name, world.far->name))
 		return world.far;
-	return *name ? &world.nodes[name[4] - '1'] : NULL;
+	return *name ? &world.nodes[name[4] - '1'] : nullptr;
 }
 
 static void apply(struct node *node, struct action *action, const struct facts *facts, const struct verdict *verdict)
@@ -582,13 +583,13 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		node->worker = (struct action){0};
 		break;
 	case STEP_DEFER:
-		action_begin(node, WORKER, NULL);
+		action_begin(node, WORKER, nullptr);
 		break;
 	case STEP_PROVISION:
 		if (action->kind == WORKER && target && world.disputes)
 			judge_rebuild(node, target, facts);
 		if (action->kind != WORKER)
-			action_begin(node, WORKER, NULL);
+			action_begin(node, WORKER, nullptr);
 		else if (target)
 			copy_begin(node, action, target);
 		else
@@ -607,7 +608,7 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		follow(node, target, facts);
 		break;
 	case STEP_FORGET_SOURCE:
-		source_set(node, NULL);
+		source_set(node, nullptr);
 		break;
 	case STEP_SEMISYNC_REPLICA:
 		config = config_of(node, action);
@@ -711,7 +712,7 @@ static bool is_busy(struct node *node, struct action *action)
 		copy_end(node, action->donor);
 	action->busy = 0;
 	action->mark = 0;
-	action->donor = NULL;
+	action->donor = nullptr;
 	return false;
 }
 
@@ -798,7 +799,7 @@ static void action_end(struct node *node, struct action *action, const struct co
 		acknowledgements_repeat(node, facts);
 	cluster_hears(node, kind, code);
 	if (kind == STOP || (kind == START && !well))
-		action_begin(node, LINGER, NULL);
+		action_begin(node, LINGER, nullptr);
 }
 
 /* It says nothing more, which Pacemaker takes for a failure. */
@@ -841,7 +842,7 @@ static void witness_step(struct node *node, struct action *action)
 	}
 	*action = (struct action){0};
 	if (kind == ROUND || (kind == MONITOR && !node->worker.kind && witness_is_needed_soon(&config, &facts)))
-		action_begin(node, WORKER, NULL);
+		action_begin(node, WORKER, nullptr);
 	if (kind == STOP) {
 		node->worker = (struct action){0};
 		node->shown = (struct peer_facts){0};

@@ -22,7 +22,7 @@ void amnesia_begins(struct node *node, enum amnesia cause, uint64_t epoch)
 static bool target_is_reached(struct node *node, const struct facts *facts)
 {
 	const struct peer_facts *primary = facts_primary(facts);
-	const struct gtid_set *held = gtids(node->executed | node->received), *target = node->target ? gtids(node->target) : NULL;
+	const struct gtid_set *held = gtids(node->executed | node->received), *target = node->target ? gtids(node->target) : nullptr;
 	bool asked = primary && primary->asked == TRI_YES;
 	if (facts->filling == TRI_YES || facts->mismatch)
 		return false;

@@ -37,7 +37,7 @@ static struct node_view view_of(struct node *node)
 		view.published.clients += other->source == node && other->facts.server.receiver == THREAD_RUNNING &&
 					  other->facts.server.replica_on == TRI_YES && server_reached(other, node);
 	view.stopped = node->resource == STOPPED && node->action.kind != START;
-	view.why_not_allowed = node->absence == BANNED ? "banned" : NULL;
+	view.why_not_allowed = node->absence == BANNED ? "banned" : nullptr;
 	view.receives = tri_of(node->counts && node->counts == counts_stamp(node->shown.promised, &node->shown.record));
 	view.non_voting = leaves_of(world.leaves, world.clone_max) >> (node - world.nodes) & 1;
 	view.unfit = node->unfit;
@@ -45,14 +45,14 @@ static struct node_view view_of(struct node *node)
 		view.word = (char *)node->word;
 		view.state = node_state_parse(node->word);
 		view.trouble_id = node->trouble_id;
-		view.trouble = node->trouble_id ? node->said : NULL;
+		view.trouble = node->trouble_id ? node->said : nullptr;
 	}
 	return view;
 }
 
 static void screen_take(struct screen *screen)
 {
-	static char name[] = "db", *parameters[] = {NULL};
+	static char name[] = "db", *parameters[] = {nullptr};
 	screen->database = (struct database){.name = name,
 					     .parameters = parameters,
 					     .managed = true,
@@ -107,7 +107,7 @@ static struct node *writable(void)
 	for (struct node *node = world.nodes; node < world.end; node++)
 		if (is_member(node) && node->facts.server.writable == TRI_YES)
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 /* The laws are judged on the way. */
@@ -128,7 +128,7 @@ static bool writes_go_on(unsigned int nodes, bool (*happens)(struct node *node))
 			return true;
 		struct node *open = writable();
 		if (!nodes && world.now > done_at && open && !open->hung && (!written_at || world.now > written_at + 30 * SECOND)) {
-			server_write(open, NULL);
+			server_write(open, nullptr);
 			written_at = world.now;
 		}
 	}
@@ -138,7 +138,7 @@ static bool writes_go_on(unsigned int nodes, bool (*happens)(struct node *node))
 static bool writes_go_on_as_it_is(void)
 {
 	const struct world before = world;
-	bool go_on = writes_go_on(0, NULL);
+	bool go_on = writes_go_on(0, nullptr);
 	gtids_forget(before.written);
 	world = before;
 	return go_on;

@@ -76,13 +76,13 @@ static void node_act(struct node *node)
 		return;
 	bool is_acted_on = is_member(node) && !is_unmanaged();
 	if ((node->recovers || node->absence) && is_acted_on)
-		action_begin(node, node->resource != PROMOTED ? STOP : node->leaves_role ? DEMOTE : LEAVE, NULL);
+		action_begin(node, node->resource != PROMOTED ? STOP : node->leaves_role ? DEMOTE : LEAVE, nullptr);
 	else if (node->resource == STOPPED && is_acted_on)
-		action_begin(node, START, NULL);
+		action_begin(node, START, nullptr);
 	else if (node->notified && is_member(node))
 		notify(node);
 	else if (node->resource != STOPPED && world.now >= node->monitor_at)
-		action_begin(node, MONITOR, NULL);
+		action_begin(node, MONITOR, nullptr);
 }
 
 static void phase_begin(enum phase phase)
@@ -103,7 +103,7 @@ static bool notifications_over(void)
 /* The best score, when all that runs or should run is settled, and whoever was lost is fenced. */
 static void elect(void)
 {
-	struct node *best = NULL;
+	struct node *best = nullptr;
 	for (struct node *node = world.nodes; node < world.end; node++) {
 		enum kind kind = node->action.kind;
 		if (world.fencing && node->up && node->isolated)
@@ -119,7 +119,7 @@ static void elect(void)
 	}
 	if (!world.only && world.wanted && is_member(world.wanted) && world.wanted->score > 0)
 		best = world.wanted;
-	world.wanted = NULL;
+	world.wanted = nullptr;
 	if (!best)
 		return;
 	trace("Pacemaker chooses %s", best->name);
@@ -131,18 +131,18 @@ static void switch_over(struct node *primary)
 {
 	struct node *wanted = world.wanted;
 	if (wanted == primary)
-		world.wanted = NULL;
+		world.wanted = nullptr;
 	else if (!wanted || wanted->resource != UNPROMOTED || !is_member(wanted) || wanted->score <= 0 || primary->action.kind)
 		return;
 	else if (world.disputes && !switchover_goes_on(wanted, primary))
-		world.wanted = NULL;
+		world.wanted = nullptr;
 	else
-		action_begin(primary, DEMOTE, NULL);
+		action_begin(primary, DEMOTE, nullptr);
 }
 
 static void roles_compare(void)
 {
-	struct node *primary = NULL;
+	struct node *primary = nullptr;
 	for (struct node *node = world.nodes; node < world.end; node++) {
 		if (node->resource != PROMOTED || node->recovers || !is_member(node))
 			continue;
@@ -152,7 +152,7 @@ static void roles_compare(void)
 		primary = node;
 	}
 	if (world.barred && primary && !primary->action.kind)
-		action_begin(primary, DEMOTE, NULL);
+		action_begin(primary, DEMOTE, nullptr);
 	if (world.barred)
 		return;
 	if (primary)

@@ -71,7 +71,7 @@ void rows_are_replaced(const struct node *node, const struct node *donor)
 
 void attributes_are_lost(const struct node *node)
 {
-	str_set(&party_of(node)->published, NULL);
+	str_set(&party_of(node)->published, nullptr);
 }
 
 /* --- As src/run/compare does it --- */
@@ -89,7 +89,7 @@ static void take(struct compare_results *newest, const char *text)
 static void store(const struct node *node, const struct compare_results *results)
 {
 	free(party_of(node)->stored);
-	party_of(node)->stored = results->reference ? results_format(results) : NULL;
+	party_of(node)->stored = results->reference ? results_format(results) : nullptr;
 }
 
 /* Reads the newest results, and keeps a copy. */
@@ -191,7 +191,7 @@ static void replica_concludes(const struct node *node, const struct compare_resu
 	for (const struct node *other = world.nodes; other < world.end; other++)
 		if (nodes_meet(node, other) && other->shown.role == ROLE_REPLICA && other->shown.diverged != TRI_YES && other->score > 0)
 			strbuf_addf(&candidates, "%s ", other->name);
-	const struct table_difference *difference = party->drift ? NULL : drift_find(results, node->name, candidates.text);
+	const struct table_difference *difference = party->drift ? nullptr : drift_find(results, node->name, candidates.text);
 	if (difference) {
 		trace("  %s is barred for table %s", node->name, difference->table.table);
 		party->drift = rows_of_table((uint64_t)(*difference->table.table - 'a'));
@@ -236,7 +236,7 @@ void dispute_is_observed(const struct node *node, struct facts *facts)
 	const struct party *party = party_of(node);
 	results_take_newer(&results, party->stored);
 	results_facts_set(&results, node->name, party->data_id, facts);
-	facts->drift = party->drift ? evidence : NULL;
+	facts->drift = party->drift ? evidence : nullptr;
 	if (divergence_is_disputed(facts) && person_asks_for_rebuild(node))
 		facts->fill_asked = TRI_YES;
 }

@@ -83,11 +83,11 @@ static bool may_lose_disk(const struct node *node)
 
 void data_is_lost(struct node *node)
 {
-	rows_are_replaced(node, NULL);
+	rows_are_replaced(node, nullptr);
 	node->facts.datadir_empty = TRI_YES;
 	node->facts.filling = node->facts.aside = TRI_NO;
 	node->logged = node->executed = node->received = node->aside = 0;
-	node->source = NULL;
+	node->source = nullptr;
 }
 
 static void disk_is_replaced(struct node *node)
@@ -128,9 +128,8 @@ static void replica_is_written_to(struct node *node)
 }
 
 /* From then on a primary that waits may go alone, or one that is alone waits. */
-static void durability_is_changed(struct node *node)
+static void durability_is_changed(struct node *)
 {
-	(void)node;
 	if (world.durability == DURABILITY_ASYNC || world.durability == DURABILITY_UNSET || world.delicate || world.diverged)
 		return;
 	world.durability = world.durability == DURABILITY_MAJORITY ? DURABILITY_ADAPTIVE : DURABILITY_MAJORITY;
@@ -503,7 +502,7 @@ static void data_goes_back(struct node *node)
 	world.data_gone = world.restored = true;
 	node->logged = node->executed = node->flushed = older;
 	node->received = 0;
-	node->source = NULL;
+	node->source = nullptr;
 	node->memory.unnoted = AMNESIA_DATA;
 }
 
@@ -511,7 +510,7 @@ static void data_goes_back(struct node *node)
 static void dies_in_commit(struct node *node)
 {
 	if (node->facts.server.writable == TRI_YES && !node->hung && world.written < TRANSACTIONS_MAX - 16)
-		server_write(node, NULL);
+		server_write(node, nullptr);
 	server_die(node);
 }
 
@@ -548,19 +547,19 @@ static const struct {
 	void (*strike)(struct node *node);
 	const char *kind;
 } faults[] = {
-    {"its power fails", power_fails, NULL},
-    {"its server is killed", server_die, NULL},
-    {"its server is killed", server_die, NULL},
-    {"its disk is replaced", disk_is_replaced, NULL},
-    {"somebody switches read_only off", replica_is_written_to, NULL},
-    {"its applier stops with an error", applier_stops, NULL},
-    {"it is isolated", node_is_isolated, NULL},
-    {"its replication network is cut", replication_is_cut, NULL},
-    {"all networks heal", networks_heal, NULL},
-    {"its action is killed", action_is_killed, NULL},
-    {"somebody changes durability", durability_is_changed, NULL},
-    {"somebody changes who votes", vote_is_changed, NULL},
-    {"somebody wants it to be the primary", switchover_is_wanted, NULL},
+    {"its power fails", power_fails, nullptr},
+    {"its server is killed", server_die, nullptr},
+    {"its server is killed", server_die, nullptr},
+    {"its disk is replaced", disk_is_replaced, nullptr},
+    {"somebody switches read_only off", replica_is_written_to, nullptr},
+    {"its applier stops with an error", applier_stops, nullptr},
+    {"it is isolated", node_is_isolated, nullptr},
+    {"its replication network is cut", replication_is_cut, nullptr},
+    {"all networks heal", networks_heal, nullptr},
+    {"its action is killed", action_is_killed, nullptr},
+    {"somebody changes durability", durability_is_changed, nullptr},
+    {"somebody changes who votes", vote_is_changed, nullptr},
+    {"somebody wants it to be the primary", switchover_is_wanted, nullptr},
     {"somebody wants another leaf", leaf_is_wanted, "leaves"},
     {"somebody changes clone-max", clone_max_is_changed, "resize"},
     {"somebody refreshes the resource", resource_is_refreshed, "resize"},
@@ -623,8 +622,8 @@ static bool is_among(const char *also, const char *kind)
 
 static size_t fault_choose(void)
 {
-	size_t possible[ARRAY_LENGTH(faults)] = {0}, count = 0;
-	for (size_t i = 0; i < ARRAY_LENGTH(faults); i++)
+	size_t possible[countof(faults)] = {0}, count = 0;
+	for (size_t i = 0; i < countof(faults); i++)
 		if (is_among(world.also, faults[i].kind))
 			possible[count++] = i;
 	return possible[below((int)count)];
@@ -660,7 +659,7 @@ static void fault_strike(void)
  * servers that hang, too. */
 static bool goes_on_without(void)
 {
-	const struct node *primary = NULL;
+	const struct node *primary = nullptr;
 	int agents = 0;
 	for (const struct node *node = world.nodes; node < world.end; node++)
 		agents +=
@@ -689,7 +688,7 @@ static void people_help(void)
 	for (struct node *node = world.nodes; node < world.end; node++) {
 		if (node->facts.server.applier_error)
 			node->facts.server.applier = THREAD_RUNNING;
-		node->facts.server.applier_error = NULL;
+		node->facts.server.applier_error = nullptr;
 		node->locked_until = node->refuses_until = 0;
 		node->mute = false;
 		if (node->resource == PROMOTED || !goes_on_without())

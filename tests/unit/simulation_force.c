@@ -91,7 +91,7 @@ static bool quorum_is_forced(void)
 	for (struct node *node = world.nodes; node < world.end; node++) {
 		if (node->facts.server.applier_error)
 			node->facts.server.applier = THREAD_RUNNING;
-		node->facts.server.applier_error = NULL;
+		node->facts.server.applier_error = nullptr;
 	}
 	if (!awaits(survivors_are_read_only))
 		return false;
@@ -103,7 +103,7 @@ static bool quorum_is_forced(void)
 	world.barred = false;
 	if (!awaits(self_is_primary))
 		violated("the quorum was forced, and %s is not promoted", self->name);
-	world.only = NULL;
+	world.only = nullptr;
 	return true;
 }
 

@@ -115,7 +115,7 @@ void judge_standing(struct node *node, const struct facts *facts, const struct p
 	node->known_errant &= errant;
 	if (!node->known_errant)
 		return;
-	const char *right = NULL;
+	const char *right = nullptr;
 	if (publication->score > SCORE_NONE && !facts_without_primary(facts))
 		right = "has a score";
 	else if (publication->reads == TRI_YES)

@@ -10,7 +10,7 @@ static struct node *working_primary(void)
 		if (node == world.opened && node->resource == PROMOTED && is_well)
 			return node;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* The replicas are cut off first, so that the command has something to do. */

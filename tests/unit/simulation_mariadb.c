@@ -22,7 +22,7 @@ static uint64_t sequence_of(uint64_t transactions, const struct node *author)
 
 uint64_t mariadb_sequence_next(const struct node *node)
 {
-	return sequence_of(node->logged, NULL) + 1;
+	return sequence_of(node->logged, nullptr) + 1;
 }
 
 uint64_t mariadb_sequence_of_marker(const struct node *node, const struct facts *facts, bool unproved)
@@ -69,6 +69,6 @@ void mariadb_truncate(struct node *node)
 	uint64_t prepared = node->logged & ~node->flushed;
 	trace("%s drops %d prepared commits", node->name, __builtin_popcountll(prepared));
 	amnesia_begins(node, AMNESIA_DATA, node->facts.primary_epoch);
-	node->memory.truncated = sequence_of(node->logged, NULL);
+	node->memory.truncated = sequence_of(node->logged, nullptr);
 	node->logged &= ~prepared;
 }

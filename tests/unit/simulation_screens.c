@@ -53,9 +53,8 @@ static void verdict_judge(const struct page *page, const struct node_view *node)
 	forbid(page, may == TRI_YES && server_may != TRI_YES, "a machine that may stop, but not its server");
 }
 
-static void problem_count(void *data, const struct finding *finding)
+static void problem_count(void *data, const struct finding *)
 {
-	(void)finding;
 	++*(int *)data;
 }
 
@@ -64,11 +63,11 @@ void screen_judge(const struct overview *overview)
 	const struct database *database = overview->databases;
 	const struct node_view *primary = database_primary(database);
 	_cleanup_free_ char *headline = database_summary(overview, database, 0), *copies = database_copies_text(database);
-	_cleanup_(notes_clear) struct notes notes = notes_collect(database, NULL);
+	_cleanup_(notes_clear) struct notes notes = notes_collect(database, nullptr);
 	const struct page page = {.overview = overview,
 				  .database = database,
 				  .headline = headline,
-				  .survives = strstr(headline, "can survive") != NULL,
+				  .survives = strstr(headline, "can survive") != nullptr,
 				  .copied = copies && strstr(copies, "nodes have it"),
 				  .quiet = !notes.count};
 	const char *no_spare = strstr(headline, "loss of another node.");

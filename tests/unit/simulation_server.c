@@ -212,7 +212,7 @@ struct gtid_set *gtids(uint64_t transactions)
 {
 	size_t slot = transactions * 0x9e3779b97f4a7c15 >> 52;
 	while (sets[slot].set && sets[slot].transactions != transactions)
-		slot = (slot + 1) % ARRAY_LENGTH(sets);
+		slot = (slot + 1) % countof(sets);
 	if (!sets[slot].set)
 		sets[slot].set = is_mariadb() ? mariadb_position(transactions) : gtids_parse(transactions);
 	sets[slot].transactions = transactions;
@@ -221,13 +221,13 @@ struct gtid_set *gtids(uint64_t transactions)
 
 void gtids_free(void)
 {
-	for (size_t slot = 0; slot < ARRAY_LENGTH(sets); slot++)
+	for (size_t slot = 0; slot < countof(sets); slot++)
 		gtid_set_freep(&sets[slot].set);
 }
 
 void gtids_forget(int first)
 {
-	for (size_t slot = 0; slot < ARRAY_LENGTH(sets); slot++)
+	for (size_t slot = 0; slot < countof(sets); slot++)
 		if (sets[slot].set && sets[slot].transactions >> first)
 			gtid_set_freep(&sets[slot].set);
 }

@@ -179,7 +179,7 @@ static bool take_back_is_refused(void)
 	for (int i = 0; i < VOTERS; i++) {
 		const struct node *node = &world.nodes[i];
 		views[i] = (struct node_view){.name = node->name, .online = node->up, .standby = node->absence == KEPT_DOWN};
-		views[i].published.position = node->facts.server.state == SERVER_UP ? gtids(node->executed) : NULL;
+		views[i].published.position = node->facts.server.state == SERVER_UP ? gtids(node->executed) : nullptr;
 	}
 	_cleanup_free_ char *why = why_not_own_history(&database, gtids(world.far->executed));
 	return why && !site_rules.promotes_any_history;

@@ -49,9 +49,8 @@ bool is_unmanaged(void)
 }
 
 /* A transition that is under way would go on, so people wait for its end. */
-void resource_is_unmanaged(struct node *node)
+void resource_is_unmanaged(struct node *)
 {
-	(void)node;
 	if (world.phase == QUIET)
 		world.unmanaged_until = world.now + SECOND + below(60 * SECOND);
 }

@@ -31,7 +31,7 @@ void witnesses_begin(void)
 		node->clone_max = world.clone_max;
 	/* With these faults the pair may be left without a witness. */
 	static const char *const kinds[] = {"all", "ban", "resize", "witness-add"};
-	for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++)
+	for (size_t i = 0; i < countof(kinds); i++)
 		world.fencing = world.fencing || str_in_list(world.also, kinds[i]);
 }
 
@@ -54,7 +54,7 @@ static struct node *witness_find(enum absence absence)
 	for (struct node *node = world.nodes; node < world.end; node++)
 		if (is_witness(node) && node->absence == absence)
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 void election_may_be_forgotten(void)

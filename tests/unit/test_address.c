@@ -20,11 +20,11 @@ TEST(an_address_is_read_and_written)
 						 " 10.9.0.50", "010.9.0.50.1", "2001:db8::1%eth0", "g::"};
 	char text[IP_TEXT];
 	struct ip read = ip("::1");
-	for (size_t i = 0; i < ARRAY_LENGTH(good); i++) {
+	for (size_t i = 0; i < countof(good); i++) {
 		struct ip one = ip(good[i]);
 		assert_string_equal(ip_text(&one, text), good[i]);
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(bad); i++)
+	for (size_t i = 0; i < countof(bad); i++)
 		assert_false(ip_parse(bad[i], &read));
 	assert_string_equal(ip_text(&read, text), "::1");
 }
@@ -44,7 +44,7 @@ static struct net_route routes[] = {
     {.link = 4, .prefix = 32, .to = {4, {10, 9, 0, 50}}},
     {.link = 5, .prefix = 0, .to = {4, {0}}},
 };
-static const struct net_routes all_routes = {routes, ARRAY_LENGTH(routes)};
+static const struct net_routes all_routes = {routes, countof(routes)};
 
 static struct place place(unsigned int link, unsigned int prefix)
 {
@@ -71,7 +71,7 @@ static struct ip broadcast(const char *given, char rule)
 	struct net_address others[] = {{.link = 1, .prefix = 24, .ip = ip("10.9.1.1"), .broadcast = ip("10.9.1.255")},
 				       {.link = 2, .prefix = 24, .ip = ip("10.9.0.2"), .broadcast = ip("10.9.0.254")},
 				       {.link = 1, .prefix = 24, .ip = ip("10.9.0.1"), .broadcast = ip("10.9.0.255")}};
-	struct net_addresses addresses = {others, ARRAY_LENGTH(others)};
+	struct net_addresses addresses = {others, countof(others)};
 	struct address_config config = {.ip = ip("10.9.0.50"), .broadcast_rule = rule};
 	if (given)
 		config.broadcast = ip(given);
@@ -81,13 +81,13 @@ static struct ip broadcast(const char *given, char rule)
 TEST(the_broadcast_address_is_given_or_that_of_the_network)
 {
 	char text[IP_TEXT];
-	struct ip found = broadcast(NULL, 0);
+	struct ip found = broadcast(nullptr, 0);
 	assert_string_equal(ip_text(&found, text), "10.9.0.255");
 	found = broadcast("10.9.0.7", 0);
 	assert_string_equal(ip_text(&found, text), "10.9.0.7");
-	found = broadcast(NULL, '+');
+	found = broadcast(nullptr, '+');
 	assert_string_equal(ip_text(&found, text), "10.9.0.63");
-	found = broadcast(NULL, '-');
+	found = broadcast(nullptr, '-');
 	assert_string_equal(ip_text(&found, text), "10.9.0.0");
 }
 
@@ -97,7 +97,7 @@ static const struct net_link card = {
 TEST(who_has_the_address_says_so_and_who_asks_does_not)
 {
 	static const char *const both[] = {"10.9.0.50", "fd00:9::50"};
-	for (size_t i = 0; i < ARRAY_LENGTH(both); i++) {
+	for (size_t i = 0; i < countof(both); i++) {
 		struct ip one = ip(both[i]), other = ip(i ? "fd00:9::51" : "10.9.0.51");
 		struct message announced = neighbour_say(SAYING_ANNOUNCE, &card, &one), asked = neighbour_say(SAYING_ASK, &card, &one);
 		struct hardware who = {0};
@@ -143,9 +143,9 @@ TEST(whatever_the_parameters_are_they_are_taken_or_refused_with_a_sentence)
 		struct address_config config;
 		struct error err = {0};
 		env[0] = str_printf("OCF_RESKEY_ip=%s", words[(unsigned int)rand_r(&seed) % 3]);
-		for (size_t n = 1; n < ARRAY_LENGTH(env) - 1; n++)
+		for (size_t n = 1; n < countof(env) - 1; n++)
 			env[n] = str_printf("OCF_RESKEY_%s=%s", address_params[(size_t)rand_r(&seed) % address_param_count].name,
-					    words[(size_t)rand_r(&seed) % ARRAY_LENGTH(words)]);
+					    words[(size_t)rand_r(&seed) % countof(words)]);
 		if (address_config_load(env, false, &config, &err) == 0) {
 			taken++;
 			assert_true(config.ip.length && config.prefix <= 8u * config.ip.length);
@@ -172,5 +172,5 @@ int main(void)
 	    cmocka_unit_test(what_strangers_send_is_read_within_its_bounds),
 	    cmocka_unit_test(whatever_the_parameters_are_they_are_taken_or_refused_with_a_sentence),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -121,7 +121,7 @@ TEST(what_was_not_seen_is_not_taken_for_good)
 		says(ADOPT_BACK, login == LOGIN_DONE ? "" : "login");
 	}
 	world(ADOPT_FINISH);
-	position(replica, NULL);
+	position(replica, nullptr);
 	says(ADOPT_FINISH, "errant");
 	world(ADOPT_FINISH);
 	old->machine = (struct adopt_machine){.schemas = old->machine.schemas};
@@ -235,10 +235,10 @@ TEST(the_resources_come_with_the_constraints_that_keep_them_from_what_runs)
 		_cleanup_(setup_clear) struct setup setup = {0};
 		_cleanup_(command_lines_clear) struct command_lines lines = {0};
 		_cleanup_strbuf_ struct strbuf all = {0};
-		assert_int_equal(setup_take(&setup, SETUP_NODES, "a b c", NULL) || setup_take(&setup, SETUP_FENCING, "none", NULL) ||
-				     setup_take(&setup, SETUP_ADDRESS, "10.0.0.50/24", NULL) ||
-				     setup_take(&setup, SETUP_PARAMETERS, "old_primary=a", NULL) ||
-				     setup_commands(&setup, &(struct setup_way){.crmsh = crmsh, .cib = "", .file = "f"}, &lines, NULL),
+		assert_int_equal(setup_take(&setup, SETUP_NODES, "a b c", nullptr) || setup_take(&setup, SETUP_FENCING, "none", nullptr) ||
+				     setup_take(&setup, SETUP_ADDRESS, "10.0.0.50/24", nullptr) ||
+				     setup_take(&setup, SETUP_PARAMETERS, "old_primary=a", nullptr) ||
+				     setup_commands(&setup, &(struct setup_way){.crmsh = crmsh, .cib = "", .file = "f"}, &lines, nullptr),
 				 0);
 		for (size_t i = 0; i < lines.count; i++) {
 			_cleanup_free_ char *text = command_text(&lines.items[i]);
@@ -248,7 +248,7 @@ TEST(the_resources_come_with_the_constraints_that_keep_them_from_what_runs)
 		    "rsc=\"db-clone\"><rule id=\"systole-adopt-role-db-rule\" score=\"-INFINITY\" role=\"Promoted\"",
 		    "rsc=\"vip\" resource-discovery=\"never\"", "db-on-a\" rsc=\"db-clone\" resource-discovery=\"never\"",
 		    "db-on-c\" rsc=\"db-clone\" resource-discovery=\"never\""};
-		for (size_t i = 0; i < ARRAY_LENGTH(wanted); i++)
+		for (size_t i = 0; i < countof(wanted); i++)
 			assert_true(strstr(all.text, wanted[i]) &&
 				    strstr(all.text, wanted[i]) < strstr(all.text, crmsh ? "commit" : "cib-push"));
 	}
@@ -270,7 +270,7 @@ int main(void)
 	    cmocka_unit_test(a_machine_is_believed_only_when_it_has_said_everything),
 	    cmocka_unit_test(the_resources_come_with_the_constraints_that_keep_them_from_what_runs),
 	};
-	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 	adoption_clear(&seen);
 	return failed;
 }

@@ -80,5 +80,5 @@ int main(void)
 	    cmocka_unit_test(a_copy_needs_no_earlier_relay_log),
 	    cmocka_unit_test(an_empty_server_is_not_held_against_the_disk_until_a_rebuild_may_begin),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -162,7 +162,7 @@ static const char *planned(uint64_t until, const char *before)
 	_cleanup_gtid_ struct gtid_set *one = gtid_set_parse(GTID_FLAVOUR_MARIADB, before);
 	_cleanup_(plan_clear) struct plan plan = {0};
 	if (plan_make(&archive, &(struct target){.until_s = until ? NOON + until : 0, .before = one}, &plan, &err) ||
-	    plan_read_all(&plan, NULL, NULL))
+	    plan_read_all(&plan, nullptr, nullptr))
 		return err.sentence;
 	_cleanup_free_ char *from = gtid_set_format(plan.from), *to = gtid_set_format(plan.to);
 	snprintf(said, sizeof(said), "%s %s %llu%s", from, to, (unsigned long long)plan.count, plan.cut_short ? " cut" : "");
@@ -173,7 +173,7 @@ static const char *planned(uint64_t until, const char *before)
 static const char *spanned(void)
 {
 	static char said[1024];
-	_cleanup_free_ struct span *spans = NULL;
+	_cleanup_free_ struct span *spans = nullptr;
 	size_t count;
 	*said = '\0';
 	assert_int_equal(spans_find(archive_newest(&archive), &spans, &count, &err), 0);
@@ -189,9 +189,8 @@ static void assert_has(const char *text, const char *part)
 		fail_msg("%s", text);
 }
 
-static int piece_note(const struct piece_file *piece, void *data, struct error *unused)
+static int piece_note(const struct piece_file *piece, void *data, struct error *)
 {
-	(void)unused;
 	names_add(data, str_printf("%s/%s", piece->day, piece->file));
 	return 0;
 }
@@ -230,10 +229,9 @@ static void pieces_make(uint64_t count)
 	}
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
 	_cleanup_gtid_ struct gtid_set *start = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-10");
-	(void)state;
 	snprintf(dir, sizeof(dir), "/dev/shm/systole-archive-XXXXXX");
 	logs = (struct committed_logs){.purged = gtid_set_parse(GTID_FLAVOUR_MARIADB, "")};
 	if (!mkdtemp(dir) || archive_create(dir, "db", &err))
@@ -246,13 +244,12 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	archive_clear(&archive);
 	committed_logs_clear(&logs);
 	strbuf_clear(&binlog);
-	str_set(&cursor.key, NULL);
+	str_set(&cursor.key, nullptr);
 	return tree_remove("/dev/shm", strrchr(dir, '/') + 1, &err);
 }
 
@@ -292,7 +289,7 @@ TEST(a_new_primary_that_has_applied_domains_in_another_order_archives_nothing_tw
 	_cleanup_gtid_ struct gtid_set *other = gtid_set_parse(GTID_FLAVOUR_MARIADB, "7-1-1");
 	pieces_make(1);
 	names_clear(&logs.files);
-	str_set(&cursor.key, NULL);
+	str_set(&cursor.key, nullptr);
 	rotate(10);
 	write_by(1, 11, 15, 0);
 	transaction_add(7, 1, 1, NOON + 20);
@@ -389,14 +386,14 @@ TEST(the_newest_backup_before_the_moment_is_chosen)
 	pieces_make(5);
 	back_up(13, 14);
 	back_up(25, 45); /* of a replica that was late */
-	assert_string_equal(planned(0, NULL), "0-1-25 0-1-60 35");
-	assert_string_equal(planned(46, NULL), "0-1-25 0-1-45 20");
-	assert_string_equal(planned(45, NULL), "0-1-13 0-1-44 31");
-	assert_string_equal(planned(61, NULL), "0-1-25 0-1-60 35");
+	assert_string_equal(planned(0, nullptr), "0-1-25 0-1-60 35");
+	assert_string_equal(planned(46, nullptr), "0-1-25 0-1-45 20");
+	assert_string_equal(planned(45, nullptr), "0-1-13 0-1-44 31");
+	assert_string_equal(planned(61, nullptr), "0-1-25 0-1-60 35");
 	assert_string_equal(planned(0, "0-1-26"), "0-1-25 0-1-25 0");
 	assert_string_equal(planned(0, "0-1-25"), "0-1-13 0-1-24 11");
-	assert_has(planned(14, NULL), "no backup from before that time");
-	assert_has(planned(62, NULL), "ends before that time");
+	assert_has(planned(14, nullptr), "no backup from before that time");
+	assert_has(planned(62, nullptr), "ends before that time");
 	assert_has(planned(0, "0-1-13"), "no such transaction");
 	assert_has(planned(0, "0-2-30"), "no such transaction");
 }
@@ -408,15 +405,15 @@ TEST(a_gap_or_damage_is_refused_only_where_it_is_in_the_way)
 	back_up(55, 55);
 	_cleanup_(names_clear) struct names names = pieces();
 	assert_int_equal(truncate(names.items[2], 300), 0);
-	assert_has(planned(45, NULL), ".binlog is damaged");
+	assert_has(planned(45, nullptr), ".binlog is damaged");
 	assert_int_equal(unlink(names.items[2]), 0);
-	assert_has(planned(45, NULL), "gap: transactions up to 0-1-40 are missing");
-	assert_string_equal(planned(30, NULL), "0-1-12 0-1-29 17");
-	assert_string_equal(planned(0, NULL), "0-1-55 0-1-70 15");
+	assert_has(planned(45, nullptr), "gap: transactions up to 0-1-40 are missing");
+	assert_string_equal(planned(30, nullptr), "0-1-12 0-1-29 17");
+	assert_string_equal(planned(0, nullptr), "0-1-55 0-1-70 15");
 	assert_string_equal(spanned(), "13-30 56-71 ");
 	assert_int_equal(unlink(names.items[5]), 0);
-	assert_string_equal(planned(0, NULL), "0-1-55 0-1-60 5 cut");
-	assert_has(planned(65, NULL), "lacks its last pieces");
+	assert_string_equal(planned(0, nullptr), "0-1-55 0-1-60 5 cut");
+	assert_has(planned(65, nullptr), "lacks its last pieces");
 }
 
 TEST(a_span_begins_with_a_backup_that_its_pieces_go_on_from)
@@ -429,7 +426,7 @@ TEST(a_span_begins_with_a_backup_that_its_pieces_go_on_from)
 	assert_string_equal(spanned(), "13-71 ");
 	_cleanup_(names_clear) struct names names = pieces();
 	assert_int_equal(unlink(names.items[0]), 0);
-	assert_has(planned(40, NULL), "gap");
+	assert_has(planned(40, nullptr), "gap");
 	assert_string_equal(spanned(), "46-71 ");
 	_cleanup_free_ char *backup = archive_backup_path(archive_newest(&archive), NOON + 45);
 	assert_int_equal(truncate(backup, 100), 0);
@@ -457,10 +454,10 @@ TEST(a_time_is_listed_just_when_it_can_be_restored)
 {
 	size_t seen[2] = {0};
 	for (unsigned int round = 1; round <= 20; round++) {
-		_cleanup_free_ struct span *spans = NULL;
+		_cleanup_free_ struct span *spans = nullptr;
 		unsigned int seed = round;
 		size_t count;
-		assert_int_equal(tear_down(NULL) || set_up(NULL), 0);
+		assert_int_equal(tear_down(nullptr) || set_up(nullptr), 0);
 		pieces_make(50);
 		for (uint64_t at = 13; at < 510; at += 10 * (1 + (uint64_t)rand_r(&seed) % 6))
 			back_up(at, at);
@@ -470,8 +467,8 @@ TEST(a_time_is_listed_just_when_it_can_be_restored)
 			bool listed = false;
 			for (size_t i = 0; i < count; i++)
 				listed = listed || (spans[i].from_s <= NOON + until && NOON + until <= spans[i].to_s);
-			if (listed != str_starts(planned(until, NULL), "0-1-"))
-				fail_msg("seed %u, second %d, spans %s: %s", round, (int)until, spanned(), planned(until, NULL));
+			if (listed != str_starts(planned(until, nullptr), "0-1-"))
+				fail_msg("seed %u, second %d, spans %s: %s", round, (int)until, spanned(), planned(until, nullptr));
 			seen[listed]++;
 		}
 	}
@@ -499,7 +496,7 @@ TEST(pieces_of_two_archivers_are_applied_once)
 	write_by(1, 31, 35, 0);
 	assert_string_equal(append(), "0-1-35");
 	assert_int_equal(rename(away, names.items[1]), 0);
-	assert_string_equal(planned(0, NULL), "0-1-10 0-1-35 25");
+	assert_string_equal(planned(0, nullptr), "0-1-10 0-1-35 25");
 }
 
 TEST(retention_removes_nothing_that_a_kept_backup_needs)
@@ -515,12 +512,12 @@ TEST(retention_removes_nothing_that_a_kept_backup_needs)
 	reopen();
 	_cleanup_(names_clear) struct names left = pieces();
 	assert_true(removed == 1 && left.count == 4);
-	assert_string_equal(planned(0, NULL), "0-1-35 0-1-70 35");
+	assert_string_equal(planned(0, nullptr), "0-1-35 0-1-70 35");
 	back_up(70, 3 * DAY);
 	assert_int_equal(retention_apply(&archive, 1, 0, &removed, &err), 0);
 	write_by(1, 71, 72, 0);
 	assert_string_equal(append(), "0-1-72");
-	assert_string_equal(planned(0, NULL), "0-1-70 0-1-72 2");
+	assert_string_equal(planned(0, nullptr), "0-1-70 0-1-72 2");
 }
 
 TEST(retention_by_age_needs_no_number_of_backups)
@@ -540,9 +537,9 @@ TEST(a_backup_with_an_errant_transaction_hides_none_of_the_history)
 	write_by(2, 13, 20, 0);
 	(void)append();
 	back_up(12, 12);
-	assert_has(planned(0, NULL), "0-2-20 8");
+	assert_has(planned(0, nullptr), "0-2-20 8");
 	back_up(13, 13);
-	assert_has(planned(0, NULL), "ends with the errant transaction 0-1-13");
+	assert_has(planned(0, nullptr), "ends with the errant transaction 0-1-13");
 }
 
 static uint64_t expire(uint64_t kept)
@@ -756,7 +753,7 @@ TEST(a_damaged_backup_costs_no_good_one_its_place)
 	assert_int_equal(truncate(newest, 100), 0);
 	assert_int_equal(retention_apply(&archive, 1, 0, &removed, &err), -1);
 	reopen();
-	assert_string_equal(planned(20, NULL), "0-1-12 0-1-19 7");
+	assert_string_equal(planned(20, nullptr), "0-1-12 0-1-19 7");
 }
 
 /* Root may read any file, so a directory takes its place. */
@@ -862,7 +859,7 @@ TEST(only_the_binary_logs_that_were_archived_continue_an_archive)
 	_cleanup_(tip_clear) struct tip tip = {0};
 	pieces_make(1);
 	assert_int_equal(tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &tip, &err), 0);
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		names_clear(&logs.files);
 		rotate(rows[i].before);
 		write_by(rows[i].server, rows[i].before + 1, rows[i].last, rows[i].later_s);
@@ -880,13 +877,13 @@ TEST(a_history_goes_on_in_compressed_pieces)
 	write_by(1, 21, 5000, 0);
 	assert_string_equal(append(), "0-1-5000");
 	assert_string_equal(append(), "0-1-5000");
-	assert_string_equal(planned(0, NULL), "0-1-10 0-1-5000 4990");
+	assert_string_equal(planned(0, nullptr), "0-1-10 0-1-5000 4990");
 	_cleanup_(names_clear) struct names files = pieces();
 	uint64_t bytes;
 	assert_true(file_size(files.items[1], &bytes) && bytes < binlog.length / 2);
 	for (; bytes > 0; bytes /= 2) {
 		assert_int_equal(truncate(files.items[1], (off_t)bytes - 1), 0);
-		assert_has(planned(0, NULL), ".binlog.zst is damaged");
+		assert_has(planned(0, nullptr), ".binlog.zst is damaged");
 	}
 }
 
@@ -934,7 +931,7 @@ TEST(a_time_after_the_archiving_is_not_believed)
 	transaction_add(0, 1, 11, UINT32_MAX - 1);
 	write_by(1, 12, 20, 0);
 	(void)append();
-	assert_string_equal(planned(15, NULL), "0-1-10 0-1-14 4");
+	assert_string_equal(planned(15, nullptr), "0-1-10 0-1-14 4");
 }
 
 TEST(each_attempt_has_another_backup_of_the_same_history)
@@ -996,13 +993,11 @@ static void events_sum(struct strbuf *file)
 	}
 }
 
-static int transaction_look(const struct opened_piece *piece, bool begins, const struct file_map *transaction, void *data,
-			    struct error *unused)
+static int transaction_look(const struct opened_piece *piece, bool begins, const struct file_map *transaction, void *data, struct error *)
 {
 	_cleanup_strbuf_ struct strbuf head = {0};
 	struct binlog reader = piece->binlog;
 	struct binlog_event event;
-	(void)unused;
 	assert_true(transaction->bytes > piece->map.bytes && transaction->bytes + transaction->size <= piece->map.bytes + piece->map.size);
 	piece_as_relay(piece->map.bytes, piece->map.size, GTID_FLAVOUR_MYSQL, 1, begins, &head);
 	for (size_t at = (size_t)reader.begins_at; binlog_next(&reader, piece->map.bytes, piece->at, &at, &event) == BINLOG_WHOLE;) {
@@ -1073,7 +1068,7 @@ TEST(retention_keeps_all_that_two_archivers_have_written_since_the_backup)
 {
 	for (unsigned int round = 1; round <= 100; round++) {
 		unsigned int seed = round;
-		assert_int_equal(tear_down(NULL) || set_up(NULL), 0);
+		assert_int_equal(tear_down(nullptr) || set_up(nullptr), 0);
 		pieces_make(3);
 		write_by(1, 41, 200, 0);
 		_cleanup_(names_clear) struct names first = {0};
@@ -1097,7 +1092,7 @@ TEST(retention_keeps_all_that_two_archivers_have_written_since_the_backup)
 		expire(1);
 		assert_int_equal(path_exists(all.items[0]), PRESENCE_NO);
 		for (size_t i = 0; i < all.count; i++)
-			if (strtoull(strstr(all.items[i], "..") + 2, NULL, 10) > position && path_exists(all.items[i]) != PRESENCE_YES)
+			if (strtoull(strstr(all.items[i], "..") + 2, nullptr, 10) > position && path_exists(all.items[i]) != PRESENCE_YES)
 				fail_msg("seed %u: %s is gone", round, all.items[i]);
 	}
 }
@@ -1107,7 +1102,7 @@ TEST(the_size_of_a_backup_counts_all_engines_and_is_never_nothing)
 	static const char *const files[] = {"ibdata1", "history-000001/t.ibd", "history-000001/m.MYD", ".copy.ibd", "binlog.000001"};
 	uint64_t bytes;
 	assert_int_equal(backup_size_estimate(dir, 0, &bytes, &err), -1);
-	for (size_t i = 0; i < ARRAY_LENGTH(files); i++)
+	for (size_t i = 0; i < countof(files); i++)
 		assert_int_equal(archive_put_text(dir, files[i], "ten bytes.", &err), 0);
 	assert_true(backup_size_estimate(dir, 0, &bytes, &err) == 0 && bytes == 30);
 	assert_true(backup_size_estimate(dir, 500, &bytes, &err) == 0 && bytes == 510);
@@ -1178,5 +1173,5 @@ int main(void)
 	    IN_ARCHIVE(an_index_of_many_binary_logs_is_read),
 	    IN_ARCHIVE(a_draft_that_cannot_be_renamed_is_deleted),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -24,9 +24,9 @@ static void assert_has(const char *text, const char *part)
 TEST(a_time_that_today_skips_or_repeats_is_not_taken_for_yesterdays)
 {
 	uint64_t time_s;
-	assert_int_equal(moment_parse("02:30", 1792889100, &time_s, NULL), -1); /* 2026-10-25 02:45 CEST */
-	assert_int_equal(moment_parse("02:30", 1774749600, &time_s, NULL), -1); /* 2026-03-29 04:00 CEST */
-	assert_int_equal(moment_parse("02:30", 1774742400, &time_s, NULL), 0);	/* 01:00 CET of that day */
+	assert_int_equal(moment_parse("02:30", 1792889100, &time_s, nullptr), -1); /* 2026-10-25 02:45 CEST */
+	assert_int_equal(moment_parse("02:30", 1774749600, &time_s, nullptr), -1); /* 2026-03-29 04:00 CEST */
+	assert_int_equal(moment_parse("02:30", 1774742400, &time_s, nullptr), 0);  /* 01:00 CET of that day */
 	assert_int_equal(time_s, 1774661400);
 }
 
@@ -60,7 +60,7 @@ TEST(times_are_understood_as_people_type_them)
 	    {"2026-10-25 02:30 CEST", -64 * 86400 - 11 * 3600 - 1800},
 	    {"2026-10-25 02:30 CET", -64 * 86400 - 10 * 3600 - 1800},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct error err = {0};
 		uint64_t time_s = 0, again_s = 0;
 		if (moment_parse(rows[i].typed, NOON, &time_s, &err) || (long)time_s - NOON != rows[i].after_noon_s)
@@ -84,7 +84,7 @@ TEST(a_time_that_could_be_two_or_none_is_refused)
 	    {"", "not a time"},
 	    {"5 fortnights ago", "not a time"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct error err = {0};
 		uint64_t time_s;
 		assert_int_equal(moment_parse(rows[i][0], NOON, &time_s, &err), -1);
@@ -149,13 +149,13 @@ static const struct {
     {"DROP DATABASE `we.ird`", "we.ird", true},
     {"DROP DATABASE `we.ird`", "we.ird.table", true},
     {"DROP DATABASE `we.ird`", "we.irder.table", false},
-    {"DROP TABLE anything", NULL, true},
+    {"DROP TABLE anything", nullptr, true},
     {"DROP TABLE orders", "other.orders", false},
     {"DROP TABLE orders_old", "orders", false},
     {"DROP TEMPORARY TABLE orders", "orders", false},
     {"DROP DATABASE other", "orders", false},
-    {"DROP TABLESPACE orders", NULL, false},
-    {"CREATE TABLE t (c INT COMMENT 'DROP TABLE orders')", NULL, false},
+    {"DROP TABLESPACE orders", nullptr, false},
+    {"CREATE TABLE t (c INT COMMENT 'DROP TABLE orders')", nullptr, false},
 };
 
 static bool event_destroys_table(const struct binlog_event *event, const char *table)
@@ -171,7 +171,7 @@ static bool event_destroys_table(const struct binlog_event *event, const char *t
 
 TEST(what_drops_a_table_is_recognised)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(statements); i++) {
+	for (size_t i = 0; i < countof(statements); i++) {
 		uint8_t body[512];
 		const struct binlog_event event = statement(statements[i].text, body);
 		if (event_destroys_table(&event, statements[i].table) != statements[i].destroys)
@@ -185,7 +185,7 @@ TEST(a_statement_is_shown_without_passwords_and_control_characters)
 					      {"SET PASSWORD FOR u = PASSWORD('secret')", "shop> SET PASSWORD FOR u ..."},
 					      {"TRUNCATE password_resets", "shop> TRUNCATE password_resets"},
 					      {"DROP\n\tTABLE \033[2J\xc2\x9b größen", "shop> DROP TABLE [2J größen"}};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		uint8_t body[512];
 		const struct binlog_event event = statement(rows[i][0], body);
 		_cleanup_free_ char *words = event_summary(&event);
@@ -249,14 +249,14 @@ TEST(random_text_is_read_or_refused)
 	size_t read = 0;
 	for (unsigned int round = 1; round <= SEEDS; round++) {
 		unsigned int seed = round;
-		_cleanup_free_ char *time = changed(times[round % ARRAY_LENGTH(times)], &seed), *name = changed(PIECE, &seed),
-				    *text = changed(statements[round % ARRAY_LENGTH(statements)].text, &seed),
+		_cleanup_free_ char *time = changed(times[round % countof(times)], &seed), *name = changed(PIECE, &seed),
+				    *text = changed(statements[round % countof(statements)].text, &seed),
 				    *table = changed("`shop`.orders", &seed), *said = changed("1 100 200 300 400 0 all is well", &seed);
 		uint8_t body[512];
 		struct binlog_event event = statement(text, body);
 		struct binlog_gtid gtid;
 		uint64_t time_s = 0;
-		if (moment_parse(time, NOON, &time_s, NULL) == 0)
+		if (moment_parse(time, NOON, &time_s, nullptr) == 0)
 			assert_true(time_s >= 1 && time_s <= UINT32_MAX);
 		read +=
 		    time_s && piece_name_parse(name, &(struct piece_name){0}) && archiver_status_parse(said, &(struct archiver_status){0});
@@ -306,11 +306,11 @@ TEST(rows_are_skipped_only_while_no_statement_can_carry_them_elsewhere)
 	_cleanup_free_ char *list = selection_format(&selection);
 	assert_string_equal(list, "shop.logs,shop.visits");
 	assert_false(selection_skips(&selection, "shop", "Logs"));
-	for (size_t i = 0; i < ARRAY_LENGTH(crossings); i++)
+	for (size_t i = 0; i < countof(crossings); i++)
 		if (selection_is_crossed(&selection, crossings[i].text, "shop") != crossings[i].crosses)
 			fail_msg("%s", crossings[i].text);
 	for (unsigned int round = 0, seed = 1; round < SEEDS; round++) {
-		_cleanup_free_ char *text = str_dup(crossings[round % ARRAY_LENGTH(crossings)].text);
+		_cleanup_free_ char *text = str_dup(crossings[round % countof(crossings)].text);
 		size_t at = (size_t)rand_r(&seed) % strlen(text);
 		text[at] = (char)rand_r(&seed);
 		_cleanup_(selection_clear) struct selection parsed = selection_parse(text);
@@ -335,5 +335,5 @@ int main(void)
 	};
 	setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
 	tzset();
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

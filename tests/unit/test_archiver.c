@@ -29,7 +29,7 @@ TEST(a_missing_mount_never_becomes_an_archive)
 	    {{.marker = MARKER_EMPTY}, false, true},
 	    {{.marker = MARKER_WRITTEN}, false, true},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct directory_verdict verdict = decide_archive_directory(&rows[i].facts);
 		if (verdict.create != rows[i].create || verdict.remember != rows[i].remember)
 			fail_msg("row %zu", i);
@@ -57,7 +57,7 @@ TEST(only_the_owner_writes_and_an_archive_with_histories_is_claimed_only_with_pr
 	    {{.own = ours, .has_history = true, .used_before = true, .logs_continue = TRI_NO}, ARCHIVE_REFUSE, ARCHIVE_WAIT, false, true},
 	    {{.own = ours, .has_history = true, .used_before = true, .logs_continue = TRI_YES}, ARCHIVE_CLAIM, ARCHIVE_CLAIM, false, true},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct access_facts facts = rows[i].facts;
 		struct access_verdict replica = decide_archive_access(&facts);
 		facts.primary = true;
@@ -88,7 +88,7 @@ TEST(a_demoted_primary_archives_only_what_is_acknowledged_and_not_in_a_switchove
 	unsafe[2].server.waiting_known = TRI_UNKNOWN;
 	unsafe[3].record.mode = RECORD_UNMARKED;
 	assert_true(demoted_may_archive(&config, &clean));
-	for (size_t i = 0; i < ARRAY_LENGTH(unsafe); i++)
+	for (size_t i = 0; i < countof(unsafe); i++)
 		assert_false(demoted_may_archive(&config, &unsafe[i]));
 	config.instance.notify_promote = next;
 	assert_false(demoted_may_archive(&config, &clean));
@@ -135,7 +135,7 @@ TEST(a_replica_supplies_only_if_it_has_all_that_is_wanted)
 	struct history_facts facts = {.same_generation = true, .executed = less};
 	assert_true(replica_can_supply(&facts, less));
 	assert_false(replica_can_supply(&facts, more));
-	assert_false(replica_can_supply(&facts, NULL));
+	assert_false(replica_can_supply(&facts, nullptr));
 	facts.same_generation = false;
 	assert_false(replica_can_supply(&facts, less));
 }
@@ -167,12 +167,12 @@ TEST(a_reused_sequence_number_is_another_transaction)
 TEST(many_backups_on_one_day_do_not_push_out_the_nightly_ones)
 {
 	static const uint64_t hours[] = {2, 26, 50, 74, 80, 81, 82, 83};
-	struct dated_backup all[ARRAY_LENGTH(hours)];
-	char stays[ARRAY_LENGTH(hours) + 1] = "";
-	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
+	struct dated_backup all[countof(hours)];
+	char stays[countof(hours) + 1] = "";
+	for (size_t i = 0; i < countof(all); i++)
 		all[i] = (struct dated_backup){.history = i < 2 ? i : 2, .time_s = hours[i] * 3600};
-	assert_int_equal(decide_retention(all, ARRAY_LENGTH(all), 3, UINT64_MAX), 1);
-	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
+	assert_int_equal(decide_retention(all, countof(all), 3, UINT64_MAX), 1);
+	for (size_t i = 0; i < countof(all); i++)
 		stays[i] = all[i].stays ? '+' : '-';
 	assert_string_equal(stays, "-+++-+++");
 }
@@ -219,10 +219,10 @@ TEST(the_primary_and_a_busy_cluster_take_a_backup_only_when_it_is_overdue)
 TEST(retention_by_age_keeps_the_backup_before_that_time)
 {
 	struct dated_backup all[10];
-	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
+	for (size_t i = 0; i < countof(all); i++)
 		all[i] = (struct dated_backup){.time_s = i * DAY};
-	(void)decide_retention(all, ARRAY_LENGTH(all), 2, 3 * DAY + HOUR);
-	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
+	(void)decide_retention(all, countof(all), 2, 3 * DAY + HOUR);
+	for (size_t i = 0; i < countof(all); i++)
 		assert_int_equal(all[i].stays, i >= 3);
 }
 
@@ -230,11 +230,11 @@ TEST(a_remote_is_named_without_secrets)
 {
 	static const char *const refused[] = {
 	    ":s3,secret_access_key=hush:b", "s3,secret_access_key=hush:b", "s3://me:hush@b", "srv/a", "vault:", "--x:b"};
-	for (size_t i = 0; i <= ARRAY_LENGTH(refused); i++) {
+	for (size_t i = 0; i <= countof(refused); i++) {
 		_cleanup_free_ char *variable = str_printf("OCF_RESKEY_archive=%s", i ? refused[i - 1] : "my vault:db/");
 		_cleanup_(config_clear) struct config config = {0};
 		struct error err = {0};
-		assert_int_equal(config_load((char *[]){variable, NULL}, &config, &err), i ? -1 : 0);
+		assert_int_equal(config_load((char *[]){variable, nullptr}, &config, &err), i ? -1 : 0);
 		assert_true(i ? strstr(err.sentence, "REMOTE:PATH") && !strstr(err.sentence, "hush")
 			      : str_equal(config.archive, "my vault:db"));
 	}
@@ -251,7 +251,7 @@ TEST(a_round_reads_little_only_of_a_remote_where_nothing_has_happened)
 	    {{true, true, false, true, 1, 20}, LOOK_ARCHIVE},  {{true, false, true, false, 1, 20}, LOOK_ARCHIVE},
 	    {{true, true, true, true, 2, 70}, LOOK_NOTHING},   {{true, true, true, true, 3, 70}, LOOK_HISTORY},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		assert_int_equal(decide_archive_look(&rows[i].facts), rows[i].look);
 }
 
@@ -276,5 +276,5 @@ int main(void)
 	    cmocka_unit_test(many_backups_on_one_day_do_not_push_out_the_nightly_ones),
 	    cmocka_unit_test(a_round_reads_little_only_of_a_remote_where_nothing_has_happened),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

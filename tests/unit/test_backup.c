@@ -90,8 +90,8 @@ static char *first_line(void)
 static struct bytes backup_made(size_t size)
 {
 	_cleanup_free_ char *data = in_dir("data"), *packed = in_dir("packed"), *count = in_dir("count"), *line = first_line(),
-			    *said = NULL;
-	char *const argv[] = {(char *)PROGRAM, (char *)"pack", line, (char *)"5", (char *)"0", count, NULL};
+			    *said = nullptr;
+	char *const argv[] = {(char *)PROGRAM, (char *)"pack", line, (char *)"5", (char *)"0", count, nullptr};
 	struct error err;
 	struct bytes raw = {malloc(size + 1), size};
 	for (size_t i = 0; i < size; i++)
@@ -120,8 +120,8 @@ static bool taken(const char *bytes, size_t size)
 	_cleanup_free_ char *packed = in_dir("given"), *got = in_dir("got"), *count = in_dir("count");
 	struct backup backup;
 	const char *newline = memchr(bytes, '\n', size < BACKUP_LINE_MAX ? size : BACKUP_LINE_MAX);
-	_cleanup_free_ char *line = backup_head((const uint8_t *)bytes, size, &backup) ? backup_format(&backup) : NULL;
-	char *const argv[] = {(char *)PROGRAM, (char *)"unpack", line, (char *)"5", count, NULL};
+	_cleanup_free_ char *line = backup_head((const uint8_t *)bytes, size, &backup) ? backup_format(&backup) : nullptr;
+	char *const argv[] = {(char *)PROGRAM, (char *)"unpack", line, (char *)"5", count, nullptr};
 	if (!line)
 		return false;
 	put(packed, newline + 1, size - (size_t)(newline + 1 - bytes));
@@ -160,9 +160,9 @@ TEST(a_backup_fits_servers_that_are_not_older)
 TEST(a_whole_backup_gives_back_its_data_and_its_position)
 {
 	static const size_t sizes[] = {0, 1, 65536, 1500001};
-	for (size_t i = 0; i < ARRAY_LENGTH(sizes); i++) {
+	for (size_t i = 0; i < countof(sizes); i++) {
 		_cleanup_bytes_ struct bytes all = backup_made(sizes[i]);
-		_cleanup_free_ char *data = in_dir("data"), *got = in_dir("got"), *count = in_dir("count"), *said = NULL;
+		_cleanup_free_ char *data = in_dir("data"), *got = in_dir("got"), *count = in_dir("count"), *said = nullptr;
 		struct error err;
 		assert_true(taken(all.at, all.size));
 		_cleanup_bytes_ struct bytes before = take(data), after = take(got);
@@ -177,7 +177,7 @@ TEST(a_rate_is_kept)
 {
 	_cleanup_bytes_ struct bytes all = backup_made(1 << 20);
 	_cleanup_free_ char *data = in_dir("data"), *packed = in_dir("packed"), *count = in_dir("count"), *line = first_line();
-	char *const argv[] = {(char *)PROGRAM, (char *)"pack", line, (char *)"5", (char *)"1", count, NULL};
+	char *const argv[] = {(char *)PROGRAM, (char *)"pack", line, (char *)"5", (char *)"1", count, nullptr};
 	uint64_t began_ms = clock_now_ms();
 	assert_int_equal(run(data, packed, argv), 0);
 	assert_true(clock_now_ms() - began_ms >= 1000);
@@ -217,7 +217,7 @@ TEST(a_hostile_length_and_what_stands_behind_the_end_are_refused)
 	assert_false(taken(all.at, 2 * all.size));
 	char *length = (char *)memchr(all.at, '\n', all.size) + 1;
 	static const char *const hostile[] = {"\xff\xff\xff\xff", "\x7f\xff\xff\xff", "\x00\x10\x00\x01", "\x80\x00\x00\x00"};
-	for (size_t i = 0; i < ARRAY_LENGTH(hostile); i++) {
+	for (size_t i = 0; i < countof(hostile); i++) {
 		memcpy(length, hostile[i], 4);
 		assert_false(taken(all.at, all.size));
 	}
@@ -244,17 +244,15 @@ TEST(random_lines_are_refused)
 	}
 }
 
-static int make_dir(void **state)
+static int make_dir(void **)
 {
-	(void)state;
 	return mkdtemp(dir) ? 0 : -1;
 }
 
-static int remove_dir(void **state)
+static int remove_dir(void **)
 {
 	static const char *const names[] = {"data", "packed", "count", "given", "got"};
-	(void)state;
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		_cleanup_free_ char *path = in_dir(names[i]);
 		unlink(path);
 	}
@@ -271,7 +269,7 @@ TEST(a_stream_fits_no_server_with_another_redo_log)
 TEST(a_compressed_backup_is_checked_as_strictly)
 {
 	compressed = true;
-	a_whole_backup_gives_back_its_data_and_its_position(NULL);
+	a_whole_backup_gives_back_its_data_and_its_position(nullptr);
 	_cleanup_bytes_ struct bytes all = backup_made(40);
 	for (size_t i = 0; i < all.size - strlen("0-1-20\n"); i++) {
 		assert_false(taken(all.at, i));
@@ -318,10 +316,11 @@ TEST(a_stream_gets_parts_that_the_store_takes_unless_the_site_has_chosen)
 	    {STORE("azurefiles", ""), "RCLONE_AZUREFILES_MAX_STREAM_SIZE=30721M\n", 20, false},
 	    {STORE("sftp", OPTION("chunk_size", "32k")), "", 500, false},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-		_cleanup_free_ char *advice = NULL, *variables = rclone_config_for_stream(rows[i].dump, "vault:db", rows[i].gb << 30, &advice);
+	for (size_t i = 0; i < countof(rows); i++) {
+		_cleanup_free_ char *advice = nullptr,
+				    *variables = rclone_config_for_stream(rows[i].dump, "vault:db", rows[i].gb << 30, &advice);
 		assert_string_equal(variables, rows[i].variables);
-		assert_int_equal(advice != NULL, rows[i].advised);
+		assert_int_equal(advice != nullptr, rows[i].advised);
 	}
 	assert_true(rclone_config_is_s3(STORE("s3", ""), "vault:db"));
 	assert_false(rclone_config_is_s3(WRAPPED("chunker", OPTION("type", "s3")), "vault:db"));
@@ -334,7 +333,8 @@ TEST(any_configuration_of_rclone_gives_only_its_variables)
 		char dump[] = STORE("s3", OPTION("max_upload_parts", "10") OPTION("chunk_size", "16M") OPTION("remote", "vault:"));
 		for (int changes = rand_r(&seed) % 6; changes > 0; changes--)
 			dump[(size_t)rand_r(&seed) % (sizeof(dump) - 1)] = letters[(size_t)rand_r(&seed) % sizeof(letters)];
-		_cleanup_free_ char *advice = NULL, *variables = rclone_config_for_stream(dump, "vault:", UINT64_MAX >> round % 64, &advice);
+		_cleanup_free_ char *advice = nullptr,
+				    *variables = rclone_config_for_stream(dump, "vault:", UINT64_MAX >> round % 64, &advice);
 		assert_true(!*variables || str_starts(variables, "RCLONE_"));
 	}
 }

@@ -18,8 +18,8 @@ TEST(an_error_keeps_its_code_and_reads_from_the_outside_in)
 
 TEST(nobody_has_to_want_the_error)
 {
-	assert_int_equal(error_set(NULL, OCF_ERR_GENERIC, "lost"), -1);
-	assert_int_equal(error_wrap(NULL, "lost"), -1);
+	assert_int_equal(error_set(nullptr, OCF_ERR_GENERIC, "lost"), -1);
+	assert_int_equal(error_wrap(nullptr, "lost"), -1);
 }
 
 TEST(a_sentence_that_is_too_long_ends_in_dots)
@@ -92,22 +92,22 @@ TEST(copies_are_owned_and_no_string_stays_none)
 	assert_string_equal(all, "abc");
 	assert_string_equal(part, "ab");
 	assert_string_equal(more, "abc");
-	assert_null(str_dup(NULL));
+	assert_null(str_dup(nullptr));
 }
 
 TEST(no_string_equals_only_no_string)
 {
-	assert_true(str_equal(NULL, NULL));
-	assert_false(str_equal(NULL, ""));
-	assert_false(str_equal("", NULL));
+	assert_true(str_equal(nullptr, nullptr));
+	assert_false(str_equal(nullptr, ""));
+	assert_false(str_equal("", nullptr));
 	assert_true(str_equal("a", "a"));
 	assert_false(str_equal("a", "A"));
-	assert_true(str_empty(NULL));
+	assert_true(str_empty(nullptr));
 	assert_true(str_empty(""));
 	assert_false(str_empty(" "));
 	assert_true(str_starts("master-db", "master-"));
 	assert_false(str_starts("master", "master-"));
-	assert_false(str_starts(NULL, ""));
+	assert_false(str_starts(nullptr, ""));
 }
 
 TEST(a_string_can_be_set_to_a_part_of_itself)
@@ -116,14 +116,14 @@ TEST(a_string_can_be_set_to_a_part_of_itself)
 
 	str_set(&name, name + 3);
 	assert_string_equal(name, "0");
-	str_set(&name, NULL);
+	str_set(&name, nullptr);
 	assert_null(name);
 }
 
 TEST(a_buffer_holds_all_that_was_added)
 {
 	_cleanup_strbuf_ struct strbuf b = {0};
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 
 	for (int i = 0; i < 1000; i++)
 		strbuf_addf(&b, "%03d", i);
@@ -176,11 +176,11 @@ TEST(a_number_is_all_digits_and_in_its_range)
 	assert_true(value == UINT64_MAX);
 	assert_true(parse_u64("3306", 1, 65535, &value));
 	assert_int_equal(value, 3306);
-	for (size_t i = 0; i < ARRAY_LENGTH(garbage); i++)
+	for (size_t i = 0; i < countof(garbage); i++)
 		assert_false(parse_u64(garbage[i], 0, UINT64_MAX, &value));
 	assert_false(parse_u64("0", 1, 65535, &value));
 	assert_false(parse_u64("65536", 1, 65535, &value));
-	assert_false(parse_u64(NULL, 0, 1, &value));
+	assert_false(parse_u64(nullptr, 0, 1, &value));
 	assert_int_equal(value, 3306);
 }
 
@@ -206,18 +206,18 @@ TEST(a_boolean_is_one_of_pacemakers_words)
 	static const char *const garbage[] = {"", "2", "tru", "true ", " no", "nope", "enabled"};
 	bool value = false;
 
-	for (size_t i = 0; i < ARRAY_LENGTH(yes); i++) {
+	for (size_t i = 0; i < countof(yes); i++) {
 		value = false;
 		assert_true(parse_bool(yes[i], &value) && value);
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(no); i++) {
+	for (size_t i = 0; i < countof(no); i++) {
 		value = true;
 		assert_true(parse_bool(no[i], &value) && !value);
 	}
 	value = true;
-	for (size_t i = 0; i < ARRAY_LENGTH(garbage); i++)
+	for (size_t i = 0; i < countof(garbage); i++)
 		assert_false(parse_bool(garbage[i], &value));
-	assert_false(parse_bool(NULL, &value));
+	assert_false(parse_bool(nullptr, &value));
 	assert_true(value);
 }
 
@@ -236,14 +236,14 @@ TEST(a_duration_without_unit_is_in_seconds)
 	    "", "s", " 3", "3 s", "3.5", "-1", "3w", "3mins", "3ss", "18446744073709552s", "18446744073709551616ms"};
 	uint64_t ms = 1;
 
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		assert_true(parse_duration_ms(rows[i].text, &ms));
 		assert_true(ms == rows[i].ms);
 	}
 	ms = 1;
-	for (size_t i = 0; i < ARRAY_LENGTH(garbage); i++)
+	for (size_t i = 0; i < countof(garbage); i++)
 		assert_false(parse_duration_ms(garbage[i], &ms));
-	assert_false(parse_duration_ms(NULL, &ms));
+	assert_false(parse_duration_ms(nullptr, &ms));
 	assert_int_equal(ms, 1);
 }
 
@@ -258,14 +258,14 @@ TEST(a_size_is_in_bytes_or_in_a_power_of_1024)
 	static const char *const garbage[] = {"", "G", "-1", "1.5G", "1 G", "20GB", "20X", "20G ", "18446744073709551616", "16777216T"};
 	uint64_t bytes = 7;
 
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		assert_true(parse_size(rows[i].text, &bytes));
 		assert_true(bytes == rows[i].bytes);
 	}
 	bytes = 7;
-	for (size_t i = 0; i < ARRAY_LENGTH(garbage); i++)
+	for (size_t i = 0; i < countof(garbage); i++)
 		assert_false(parse_size(garbage[i], &bytes));
-	assert_false(parse_size(NULL, &bytes));
+	assert_false(parse_size(nullptr, &bytes));
 	assert_int_equal(bytes, 7);
 }
 
@@ -299,11 +299,11 @@ TEST(one_bad_field_makes_the_whole_line_invalid)
 {
 	static const char *const garbage[] = {" ",	" a=1",	   "a=1 ",    "a=1  b=2", "a",	      "a=1 b", "=1",
 					      "a=1 =2", "a=1 a=2", "a=1 a=1", "a=1\n",	  "a=1\nb=2", "a=\t1", "\x01=1"};
-	struct fields fields = {.items = NULL, .count = 99};
+	struct fields fields = {.items = nullptr, .count = 99};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(garbage); i++)
+	for (size_t i = 0; i < countof(garbage); i++)
 		assert_false(fields_parse(garbage[i], &fields));
-	assert_false(fields_parse(NULL, &fields));
+	assert_false(fields_parse(nullptr, &fields));
 	assert_int_equal(fields.count, 99);
 }
 
@@ -369,5 +369,5 @@ int main(void)
 	    cmocka_unit_test(a_longer_line_than_anybody_writes_is_refused),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

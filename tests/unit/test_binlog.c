@@ -95,7 +95,7 @@ TEST(zeros_are_no_events)
 TEST(only_what_a_crash_has_interrupted_is_cut_off)
 {
 	struct file file = seed("last");
-	assert_int_equal(binlog_written(NULL, 0), 0);
+	assert_int_equal(binlog_written(nullptr, 0), 0);
 	assert_int_equal(binlog_written(file.bytes, 100), 100);
 	assert_int_equal(binlog_written(file.bytes, file.size), file.size);
 	assert_int_equal(binlog_written(file.bytes, 5000), file.size);
@@ -163,7 +163,7 @@ static size_t event_put(uint8_t *bytes, size_t at, uint8_t type, const uint8_t *
 	for (unsigned int i = 0; i < 4; i++)
 		bytes[at + 9 + i] = (uint8_t)(whole >> (8 * i));
 	memcpy(bytes + at + 19, body, length);
-	uLong sum = crc32(crc32(0, NULL, 0), bytes + at, (uInt)(19 + length));
+	uLong sum = crc32(crc32(0, nullptr, 0), bytes + at, (uInt)(19 + length));
 	for (unsigned int i = 0; i < 4; i++)
 		bytes[at + 19 + length + i] = (uint8_t)(sum >> (8 * i));
 	return at + whole;
@@ -232,7 +232,7 @@ TEST(a_file_that_mysql_has_encrypted_keeps_all_that_its_server_has_listed_of_tra
 	struct sealed_end end = {0};
 	memcpy(bytes, (const uint8_t[]){0xfd, 'b', 'i', 'n'}, 4);
 	assert_int_equal(sealed_written(bytes, SIZE, &end), SIZE);
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		sealed_event_take(&end, &rows[i].event);
 		assert_int_equal(sealed_written(bytes, SIZE, &end), HEADER + rows[i].end);
 		assert_int_equal(end.has_transactions, i >= 4);
@@ -324,7 +324,7 @@ TEST(a_statement_that_changes_no_data_is_told_from_one_that_does)
 	struct binlog binlog = {0};
 	_cleanup_strbuf_ struct strbuf text = {0}, expected = {0};
 	size_t at = 256;
-	for (size_t i = 0; i < ARRAY_LENGTH(statements); i++) {
+	for (size_t i = 0; i < countof(statements); i++) {
 		at = gtid_put(last.bytes, at, (uint8_t)(i + 1), statements[i].alone);
 		at = query_put(last.bytes, at, statements[i].text);
 		strbuf_add(&expected, statements[i].harmless ? "1" : "0");
@@ -425,7 +425,7 @@ static void assert_tail(const struct file *file, const char *held, enum tail_sta
 	assert_non_null(set);
 	tail_find(file->bytes, file->size, set, &tail);
 	assert_int_equal(tail.state, state);
-	assert_true((tail.state == TAIL_OTHER) == (tail.reason != NULL));
+	assert_true((tail.state == TAIL_OTHER) == (tail.reason != nullptr));
 	assert_int_equal(tail.at, at);
 	if (gtids)
 		assert_string_equal(tail.gtids, gtids);
@@ -437,19 +437,19 @@ static void assert_tail(const struct file *file, const char *held, enum tail_sta
 TEST(a_tail_is_cut_only_where_the_primary_has_all_before_it_and_nothing_of_it)
 {
 	struct file mysql = seed("mysql");
-	assert_tail(&mysql, HELD "3068", TAIL_NONE, 0, NULL);
+	assert_tail(&mysql, HELD "3068", TAIL_NONE, 0, nullptr);
 	assert_tail(&mysql, HELD "3067", TAIL_CUT, 1275, UUID ":3068");
 	assert_tail(&mysql, HELD "3065", TAIL_CUT, 609, UUID ":3066," UUID ":3067," UUID ":3068");
 	assert_tail(&mysql, HELD "3064", TAIL_CUT, 278, UUID ":3065," UUID ":3066," UUID ":3067," UUID ":3068");
 	/* In older files, too; in the middle. */
-	assert_tail(&mysql, HELD "3063", TAIL_OTHER, 0, NULL);
-	assert_tail(&mysql, "", TAIL_OTHER, 0, NULL);
-	assert_tail(&mysql, HELD "3065:3067-3068", TAIL_OTHER, 0, NULL);
+	assert_tail(&mysql, HELD "3063", TAIL_OTHER, 0, nullptr);
+	assert_tail(&mysql, "", TAIL_OTHER, 0, nullptr);
+	assert_tail(&mysql, HELD "3065:3067-3068", TAIL_OTHER, 0, nullptr);
 	/* The last event is torn off: what was not written as a whole counts for nothing. */
 	mysql.size -= 1;
 	assert_tail(&mysql, HELD "3066", TAIL_CUT, 942, UUID ":3067");
 	mysql.bytes[3] = 'x';
-	assert_tail(&mysql, HELD "3066", TAIL_OTHER, 0, NULL);
+	assert_tail(&mysql, HELD "3066", TAIL_OTHER, 0, nullptr);
 	free(mysql.bytes);
 }
 
@@ -458,7 +458,7 @@ TEST(a_transaction_without_a_number_is_never_cut_off)
 	struct file mysql = seed("mysql");
 	mysql.size = mysql_gtid_put(mysql.bytes, mysql.size, 34, 0);
 	mysql.size = query_put(mysql.bytes, mysql.size, "DROP TABLE x");
-	assert_tail(&mysql, HELD "3067", TAIL_OTHER, 0, NULL);
+	assert_tail(&mysql, HELD "3067", TAIL_OTHER, 0, nullptr);
 	free(mysql.bytes);
 }
 
@@ -470,14 +470,14 @@ TEST(a_definition_is_cut_off_only_where_it_is_undone)
 	assert_tail(&(struct file){mysql.bytes, definition_put(mysql.bytes, at, "CREATE TABLE x (a INT)", 17)}, HELD "3068", TAIL_CUT,
 		    mysql.size, "aa000000-0000-0000-0000-000000000000:1");
 	assert_tail(&(struct file){mysql.bytes, definition_put(mysql.bytes, at, "CREATE TABLE x (a INT)", 9)}, HELD "3068", TAIL_OTHER, 0,
-		    NULL);
+		    nullptr);
 	assert_tail(&(struct file){mysql.bytes, definition_put(mysql.bytes, at, "CREATE TABLE x (a INT)", 99)}, HELD "3068", TAIL_OTHER, 0,
-		    NULL);
+		    nullptr);
 	mysql.size = mysql_gtid_put(mysql.bytes, mysql.size, 33, 1);
 	mysql.size = query_put(mysql.bytes, mysql.size, "CREATE TABLE x (a INT)");
-	assert_tail(&mysql, HELD "3067", TAIL_OTHER, 0, NULL);
-	assert_tail(&mysql, HELD "3068", TAIL_OTHER, 0, NULL);
-	assert_tail(&mysql, HELD "3068,aa000000-0000-0000-0000-000000000000:1", TAIL_NONE, 0, NULL);
+	assert_tail(&mysql, HELD "3067", TAIL_OTHER, 0, nullptr);
+	assert_tail(&mysql, HELD "3068", TAIL_OTHER, 0, nullptr);
+	assert_tail(&mysql, HELD "3068,aa000000-0000-0000-0000-000000000000:1", TAIL_NONE, 0, nullptr);
 	free(mysql.bytes);
 }
 
@@ -505,5 +505,5 @@ int main(void)
 	    cmocka_unit_test(a_definition_is_cut_off_only_where_it_is_undone),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

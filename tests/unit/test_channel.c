@@ -55,11 +55,11 @@ static int status_of(pid_t pid)
 /* The file that it is in; *ret_print: its fingerprint. The caller frees both. */
 static char *identity(const char *name, char **ret_print)
 {
-	char *path = in_dir(name), *text = NULL;
-	char *const argv[] = {(char *)PROGRAM, (char *)"identity", NULL};
+	char *path = in_dir(name), *text = nullptr;
+	char *const argv[] = {(char *)PROGRAM, (char *)"identity", nullptr};
 	struct error err;
 
-	assert_int_equal(status_of(start(NULL, path, argv)), 0);
+	assert_int_equal(status_of(start(nullptr, path, argv)), 0);
 	assert_int_equal(file_read(path, 65536, &text, &err), 0);
 	*ret_print = str_ndup(text, strcspn(text, "\n"));
 	assert_int_equal(strlen(*ret_print), 64);
@@ -75,8 +75,8 @@ static void sides_clear(struct sides *s)
 {
 	char **all[] = {&s->giver, &s->giver_print, &s->taker, &s->taker_print, &s->data, &s->got, &s->count};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
-		str_set(all[i], NULL);
+	for (size_t i = 0; i < countof(all); i++)
+		str_set(all[i], nullptr);
 }
 
 static struct sides sides_make(size_t bytes)
@@ -96,17 +96,17 @@ static struct sides sides_make(size_t bytes)
 
 static pid_t take(const struct sides *s, const char *print)
 {
-	char *const argv[] = {(char *)PROGRAM, (char *)"receive", s->taker, (char *)print, (char *)"5", s->count, (char *)PORT, NULL};
+	char *const argv[] = {(char *)PROGRAM, (char *)"receive", s->taker, (char *)print, (char *)"5", s->count, (char *)PORT, nullptr};
 
-	return start(NULL, s->got, argv);
+	return start(nullptr, s->got, argv);
 }
 
 static pid_t give(const struct sides *s, const char *input, const char *print, const char *rate)
 {
 	char *const argv[] = {(char *)PROGRAM, (char *)"send",	    s->giver,	  (char *)print, (char *)"5",
-			      (char *)rate,    (char *)"127.0.0.1", (char *)PORT, NULL};
+			      (char *)rate,    (char *)"127.0.0.1", (char *)PORT, nullptr};
 
-	return start(input, NULL, argv);
+	return start(input, nullptr, argv);
 }
 
 static off_t size_of(const char *path)
@@ -119,13 +119,13 @@ static off_t size_of(const char *path)
 TEST(what_is_sent_arrives_as_it_was)
 {
 	_cleanup_(sides_clear) struct sides s = sides_make(3000001);
-	_cleanup_free_ char *count = NULL;
+	_cleanup_free_ char *count = nullptr;
 	struct error err;
 	pid_t taker = take(&s, s.giver_print), giver = give(&s, s.data, s.taker_print, "0");
 
 	assert_int_equal(status_of(giver), 0);
 	assert_int_equal(status_of(taker), 0);
-	char *const same[] = {(char *)"cmp", (char *)"-s", s.data, s.got, NULL};
+	char *const same[] = {(char *)"cmp", (char *)"-s", s.data, s.got, nullptr};
 	pid_t compare = fork();
 	if (compare == 0) {
 		execvp("cmp", same);
@@ -171,8 +171,8 @@ static uint64_t user_of(pid_t pid)
 	uint64_t uid = 0;
 
 	for (uint64_t deadline_ms = clock_now_ms() + 4000; !uid && clock_left_ms(deadline_ms); clock_pause_ms(10)) {
-		_cleanup_free_ char *status = NULL;
-		assert_int_equal(file_read(path, 65536, &status, NULL), 0);
+		_cleanup_free_ char *status = nullptr;
+		assert_int_equal(file_read(path, 65536, &status, nullptr), 0);
 		const char *number = strstr(status, "\nUid:\t") + strlen("\nUid:\t");
 		assert_true(parse_digits(&number, &uid));
 	}
@@ -214,7 +214,7 @@ TEST(connections_that_begin_and_say_no_more_do_not_hold_up_the_sender)
 	pid_t taker = take(&s, s.giver_print);
 	int stalled[3];
 
-	for (size_t i = 0; i < ARRAY_LENGTH(stalled); i++) {
+	for (size_t i = 0; i < countof(stalled); i++) {
 		stalled[i] = silent_client();
 		assert_int_equal(write(stalled[i], "\x16\x03\x01", 3), 3);
 	}
@@ -222,7 +222,7 @@ TEST(connections_that_begin_and_say_no_more_do_not_hold_up_the_sender)
 	assert_int_equal(status_of(taker), 0);
 	assert_int_equal(size_of(s.got), 100000);
 	assert_true(clock_now_ms() - began_ms < 4000);
-	for (size_t i = 0; i < ARRAY_LENGTH(stalled); i++)
+	for (size_t i = 0; i < countof(stalled); i++)
 		close(stalled[i]);
 }
 
@@ -271,14 +271,14 @@ TEST(a_sender_that_does_not_come_is_not_waited_for_for_ever)
 TEST(a_port_is_named_that_can_be_listened_on)
 {
 	needs_own_network();
-	_cleanup_free_ char *path = in_dir("port"), *text = NULL;
-	char *const argv[] = {(char *)PROGRAM, (char *)"port", NULL};
+	_cleanup_free_ char *path = in_dir("port"), *text = nullptr;
+	char *const argv[] = {(char *)PROGRAM, (char *)"port", nullptr};
 	struct error err;
 
-	assert_int_equal(status_of(start(NULL, path, argv)), 0);
+	assert_int_equal(status_of(start(nullptr, path, argv)), 0);
 	assert_int_equal(file_read(path, 16, &text, &err), 0);
 	const struct sockaddr_in address = {
-	    .sin_family = AF_INET, .sin_port = htons((uint16_t)strtoul(text, NULL, 10)), .sin_addr.s_addr = htonl(INADDR_ANY)};
+	    .sin_family = AF_INET, .sin_port = htons((uint16_t)strtoul(text, nullptr, 10)), .sin_addr.s_addr = htonl(INADDR_ANY)};
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	assert_true(ntohs(address.sin_port) >= 1024);
 	assert_int_equal(bind(fd, (const struct sockaddr *)&address, sizeof(address)), 0);
@@ -289,12 +289,12 @@ TEST(a_port_is_named_that_can_be_listened_on)
 static char *seal_of(const char *key, const char *secret)
 {
 	_cleanup_free_ char *key_file = in_dir("key"), *secret_file = in_dir("secret"), *seal_file = in_dir("seal");
-	char *const argv[] = {(char *)PROGRAM, (char *)"seal", key_file, secret_file, NULL};
-	char *text = NULL;
-	assert_int_equal(file_write(key_file, key, 0600, NULL), 0);
-	assert_int_equal(file_write(secret_file, secret, 0600, NULL), 0);
-	if (status_of(start(NULL, seal_file, argv)) == 0)
-		assert_int_equal(file_read(seal_file, 64, &text, NULL), 0);
+	char *const argv[] = {(char *)PROGRAM, (char *)"seal", key_file, secret_file, nullptr};
+	char *text = nullptr;
+	assert_int_equal(file_write(key_file, key, 0600, nullptr), 0);
+	assert_int_equal(file_write(secret_file, secret, 0600, nullptr), 0);
+	if (status_of(start(nullptr, seal_file, argv)) == 0)
+		assert_int_equal(file_read(seal_file, 64, &text, nullptr), 0);
 	return text;
 }
 
@@ -312,10 +312,10 @@ TEST(a_seal_depends_on_key_and_secret_and_needs_a_long_key)
 
 TEST(other_words_are_refused)
 {
-	char *const none[] = {(char *)PROGRAM, NULL}, *const wrong[] = {(char *)PROGRAM, (char *)"send", (char *)"x", NULL};
+	char *const none[] = {(char *)PROGRAM, nullptr}, *const wrong[] = {(char *)PROGRAM, (char *)"send", (char *)"x", nullptr};
 
-	assert_int_equal(status_of(start(NULL, NULL, none)), 2);
-	assert_int_equal(status_of(start(NULL, NULL, wrong)), 2);
+	assert_int_equal(status_of(start(nullptr, nullptr, none)), 2);
+	assert_int_equal(status_of(start(nullptr, nullptr, wrong)), 2);
 }
 
 TEST(a_certificate_is_valid_only_if_its_root_is_trusted)
@@ -323,23 +323,21 @@ TEST(a_certificate_is_valid_only_if_its_root_is_trusted)
 	_cleanup_free_ char *root = in_dir("root.pem"), *own = in_dir("own.pem");
 	char *program = (char *)PROGRAM, *inspect = (char *)"inspect", *name = (char *)"node1";
 
-	assert_int_equal(status_of(start(NULL, root, (char *[]){program, (char *)"authority", NULL})), 0);
-	assert_int_equal(status_of(start(NULL, own, (char *[]){program, (char *)"certify", root, name, NULL})), 0);
-	assert_int_equal(status_of(start(NULL, NULL, (char *[]){program, inspect, root, own, own, name, NULL})), 0);
-	assert_int_equal(status_of(start(NULL, NULL, (char *[]){program, inspect, own, own, own, name, NULL})), 1);
+	assert_int_equal(status_of(start(nullptr, root, (char *[]){program, (char *)"authority", nullptr})), 0);
+	assert_int_equal(status_of(start(nullptr, own, (char *[]){program, (char *)"certify", root, name, nullptr})), 0);
+	assert_int_equal(status_of(start(nullptr, nullptr, (char *[]){program, inspect, root, own, own, name, nullptr})), 0);
+	assert_int_equal(status_of(start(nullptr, nullptr, (char *[]){program, inspect, own, own, own, name, nullptr})), 1);
 }
 
-static int network_make(void **state)
+static int network_make(void **)
 {
-	(void)state;
 	return network_alone() || !mkdtemp(dir) ? -1 : 0;
 }
 
-static int network_forget(void **state)
+static int network_forget(void **)
 {
 	struct error err;
 
-	(void)state;
 	return tree_remove("/tmp", dir + strlen("/tmp/"), &err);
 }
 

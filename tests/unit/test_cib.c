@@ -7,7 +7,7 @@
 
 static xmlDoc *parsed(const char *text)
 {
-	xmlDoc *document = xmlReadMemory(text, (int)strlen(text), NULL, NULL, 0);
+	xmlDoc *document = xmlReadMemory(text, (int)strlen(text), nullptr, nullptr, 0);
 
 	assert_non_null(document);
 	return document;
@@ -194,5 +194,5 @@ int main(void)
 	    cmocka_unit_test(maintenance_wins_over_is_managed_wherever_it_is_said),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

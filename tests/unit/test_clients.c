@@ -101,8 +101,8 @@ static char *shares_after(uint64_t orders, uint64_t visits, uint64_t uptime_s, c
 	hot_indexes_add(&hot, "shop", "orders", "PRIMARY", 5000, 0);
 	hot_indexes_sort(&hot);
 	hot_indexes_count(&hot, "shop", "orders", "day", orders);
-	hot_indexes_count(&hot, "shop", "visits", NULL, visits);
-	hot_indexes_count(&hot, "shop", "dropped", NULL, 7);
+	hot_indexes_count(&hot, "shop", "visits", nullptr, visits);
+	hot_indexes_count(&hot, "shop", "dropped", nullptr, 7);
 	_cleanup_free_ char *now = hot_indexes_age(&hot, *history, 1, uptime_s);
 	str_set(history, now);
 	hot_indexes_fit(&hot, 1000);
@@ -115,7 +115,7 @@ static char *shares_after(uint64_t orders, uint64_t visits, uint64_t uptime_s, c
 
 TEST(the_indexes_that_are_read_share_the_buffer_pool)
 {
-	_cleanup_free_ char *history = NULL, *both = shares_after(299 * 299, 99 * 99, 0, &history),
+	_cleanup_free_ char *history = nullptr, *both = shares_after(299 * 299, 99 * 99, 0, &history),
 			    *glance = shares_after(0, 2, 0, &history);
 	assert_string_equal(both, "day=80 uuid=200 PRIMARY=600 ");
 	assert_string_equal(glance, "uuid=32 ");
@@ -123,7 +123,7 @@ TEST(the_indexes_that_are_read_share_the_buffer_pool)
 
 TEST(old_reads_fade)
 {
-	_cleanup_free_ char *history = NULL, *shares = NULL;
+	_cleanup_free_ char *history = nullptr, *shares = nullptr;
 	for (uint64_t hour = 0; hour < 200; hour++) {
 		free(shares);
 		shares = shares_after(1000000000, hour * 1000000, hour * 3600, &history);
@@ -133,7 +133,7 @@ TEST(old_reads_fade)
 
 TEST(any_history_gives_shares_that_fit)
 {
-	_cleanup_free_ char *history = NULL;
+	_cleanup_free_ char *history = nullptr;
 	for (unsigned int round = 0; round < 3000; round++) {
 		free(shares_after(UINT64_MAX >> below(64), below(9), below(9) ? round : UINT64_MAX, &history));
 		history[below((unsigned int)strlen(history))] = "09 \n-x"[below(7)];
@@ -168,7 +168,7 @@ TEST(no_name_of_a_table_gets_out_of_its_quotes)
 	for (int round = 0; round < 5000; round++) {
 		_cleanup_strbuf_ struct strbuf name = {0};
 		for (unsigned int n = below(10); n; n--)
-			strbuf_add(&name, parts[below(ARRAY_LENGTH(parts))]);
+			strbuf_add(&name, parts[below(countof(parts))]);
 		hot_indexes_add(&hot, name.text, name.text, name.text, 1, 1);
 	}
 	assert_true(hot.count > 100);
@@ -188,7 +188,7 @@ TEST(certificates_take_names_and_addresses_only)
 {
 	assert_true(certificate_names_valid("db.example.com., *.shop.example.com  fd00::5,10.0.0.5"));
 	static const char *const wrong[] = {"db:3306", "mysql://db", "a..b", "*", "*.", ".a", "a\nb", "a'b"};
-	for (size_t i = 0; i < ARRAY_LENGTH(wrong); i++)
+	for (size_t i = 0; i < countof(wrong); i++)
 		assert_false(certificate_names_valid(wrong[i]));
 }
 
@@ -206,5 +206,5 @@ int main(void)
 	    cmocka_unit_test(no_name_of_a_table_gets_out_of_its_quotes),
 	    cmocka_unit_test(certificates_take_names_and_addresses_only),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -34,22 +34,19 @@ static struct {
 	bool being_replaced; /* by the one that fits, once it was looked at */
 } world;
 
-static void *fake_dlopen(const char *path, int mode)
+static void *fake_dlopen(const char *path, int)
 {
-	(void)mode;
 	assert_string_equal(path, SYSTOLE_MODULEDIR "/cluster.so");
-	return world.missing ? NULL : &fake;
+	return world.missing ? nullptr : &fake;
 }
 
-static void *fake_dlsym(void *handle, const char *symbol)
+static void *fake_dlsym(void *handle, const char *)
 {
-	(void)symbol;
-	return world.no_symbol ? NULL : handle;
+	return world.no_symbol ? nullptr : handle;
 }
 
-static int fake_dlclose(void *handle)
+static int fake_dlclose(void *)
 {
-	(void)handle;
 	if (world.being_replaced)
 		fake.head.version = CLUSTER_MODULE_VERSION;
 	return 0;
@@ -72,9 +69,8 @@ static void hang(void)
 		pause();
 }
 
-static int fake_attr_local(const char *name, char **ret_value, struct error *err)
+static int fake_attr_local(const char *name, char **ret_value, struct error *)
 {
-	(void)err;
 	if (str_equal(name, "updates")) {
 		*ret_value = str_printf("%d", updates);
 		return 0;
@@ -106,9 +102,8 @@ static void add(struct attr_values *values, const char *node, const char *value)
 	values->items[values->count++] = (struct attr_value){.node = str_dup(node), .value = str_dup(value)};
 }
 
-static int fake_attr_query(const char *name, struct attr_values *ret_values, struct error *err)
+static int fake_attr_query(const char *name, struct attr_values *ret_values, struct error *)
 {
-	(void)err;
 	if (str_equal(name, "hang"))
 		hang();
 	if (str_equal(name, "abort"))
@@ -116,7 +111,7 @@ static int fake_attr_query(const char *name, struct attr_values *ret_values, str
 	if (str_equal(name, "noise") && write(2, "noise\n", 6) + write(1, "noise\n", 6) < 0)
 		abort();
 	if (str_equal(name, "environment")) {
-		for (char **variable = environ; *variable != NULL; variable++)
+		for (char **variable = environ; *variable != nullptr; variable++)
 			add(ret_values, "variable", *variable);
 		return 0;
 	}
@@ -141,17 +136,14 @@ static int fake_attr_query(const char *name, struct attr_values *ret_values, str
 	return 0;
 }
 
-static int fake_attr_permanent(const char *name, struct attr_values *ret_values, struct error *err)
+static int fake_attr_permanent(const char *name, struct attr_values *ret_values, struct error *)
 {
-	(void)err;
 	add(ret_values, "n2", name);
 	return 0;
 }
 
-static int fake_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, struct error *err)
+static int fake_nodes_query(const char *, struct cluster_nodes *ret_nodes, struct error *)
 {
-	(void)resource;
-	(void)err;
 	ret_nodes->items = mem_alloc(2 * sizeof(*ret_nodes->items));
 	ret_nodes->count = 2;
 	ret_nodes->items[0] =
@@ -167,17 +159,15 @@ static int fake_nodes_joining(const char *resource, struct cluster_nodes *ret_no
 	return 0;
 }
 
-static int fake_node_local(char **ret_name, uint64_t *ret_id, struct error *err)
+static int fake_node_local(char **ret_name, uint64_t *ret_id, struct error *)
 {
-	(void)err;
 	*ret_name = str_dup("n2");
 	*ret_id = 2;
 	return 0;
 }
 
-static int fake_managed(const char *resource, const char *node, bool *ret_managed, struct error *err)
+static int fake_managed(const char *resource, const char *node, bool *ret_managed, struct error *)
 {
-	(void)err;
 	*ret_managed = str_equal(resource, "db") && str_equal(node, "n1");
 	return 0;
 }
@@ -186,10 +176,9 @@ static struct {
 	const char *stored;
 } cib;
 
-static int fake_attr_stored(const char *name, const char *node, char **ret_value, struct error *err)
+static int fake_attr_stored(const char *name, const char *node, char **ret_value, struct error *)
 {
-	(void)err;
-	*ret_value = str_equal(name, "master-db") && str_equal(node, "node1") ? str_dup(cib.stored) : NULL;
+	*ret_value = str_equal(name, "master-db") && str_equal(node, "node1") ? str_dup(cib.stored) : nullptr;
 	return 0;
 }
 
@@ -199,28 +188,22 @@ static int fake_attr_refresh(struct error *err)
 }
 
 /* Tells which process asked. */
-static int fake_property_get(const char *name, char **ret_value, struct error *err)
+static int fake_property_get(const char *, char **ret_value, struct error *)
 {
-	(void)name;
-	(void)err;
 	*ret_value = str_printf("%d", (int)getpid());
 	return 0;
 }
 
-static int fake_property_put(const char *name, const char *value, struct error *err)
+static int fake_property_put(const char *, const char *, struct error *)
 {
-	(void)name;
-	(void)value;
-	(void)err;
 	return 0;
 }
 
 /* More than a socket takes at once. */
 #define CIB_SIZE 3000000
 
-static int fake_cib(char **ret_text, struct error *err)
+static int fake_cib(char **ret_text, struct error *)
 {
-	(void)err;
 	*ret_text = mem_alloc(CIB_SIZE + 1);
 	memset(*ret_text, 'x', CIB_SIZE);
 	return 0;
@@ -246,9 +229,8 @@ static void fake_close(void)
 {
 }
 
-static int setup(void **state)
+static int setup(void **)
 {
-	(void)state;
 	cluster_close();
 	world.missing = world.no_symbol = world.being_replaced = false;
 	fake = (struct cluster_module){
@@ -278,12 +260,11 @@ static uint64_t soon(void)
 
 /* ------------------------------------------------------------------------------------------------------------------ loading */
 
-static void a_missing_module_is_an_error_that_says_so(void **state)
+static void a_missing_module_is_an_error_that_says_so(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 
-	(void)state;
 	world.missing = true;
 	assert_int_equal(cluster_attr_query("a", &values, soon(), &err), -1);
 	assert_int_equal(err.code, OCF_ERR_INSTALLED);
@@ -291,24 +272,22 @@ static void a_missing_module_is_an_error_that_says_so(void **state)
 	assert_int_equal(cluster_quorum(soon()), QUORUM_UNKNOWN);
 }
 
-static void another_library_is_not_taken_for_the_module(void **state)
+static void another_library_is_not_taken_for_the_module(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 
-	(void)state;
 	world.no_symbol = true;
 	assert_int_equal(cluster_attr_query("a", &values, soon(), &err), -1);
 	assert_int_equal(err.code, OCF_ERR_INSTALLED);
 	assert_non_null(strstr(err.sentence, "is not a cluster module"));
 }
 
-static void a_module_of_another_version_is_refused(void **state)
+static void a_module_of_another_version_is_refused(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 
-	(void)state;
 	fake.head.version++;
 	assert_int_equal(cluster_attr_query("a", &values, soon(), &err), -1);
 	assert_int_equal(err.code, OCF_ERR_INSTALLED);
@@ -320,12 +299,11 @@ static void a_module_of_another_version_is_refused(void **state)
 	assert_int_equal(cluster_attr_query("a", &values, soon(), &err), -1);
 }
 
-static void a_module_that_is_just_being_replaced_is_waited_for(void **state)
+static void a_module_that_is_just_being_replaced_is_waited_for(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 
-	(void)state;
 	fake.head.version = CLUSTER_MODULE_VERSION - 1;
 	world.being_replaced = true;
 	assert_int_equal(cluster_attr_query("a", &values, soon(), &err), 0);
@@ -334,14 +312,13 @@ static void a_module_that_is_just_being_replaced_is_waited_for(void **state)
 
 /* ---------------------------------------------------------------------------------------------------------------- deadlines */
 
-static void a_call_that_hangs_ends_at_its_deadline_and_the_next_one_works(void **state)
+static void a_call_that_hangs_ends_at_its_deadline_and_the_next_one_works(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 	uint64_t begin_ms = clock_now_ms(), took_ms;
 	pid_t hanging;
 
-	(void)state;
 	assert_int_equal(cluster_attr_query("hang", &values, begin_ms + 60, &err), -1);
 	took_ms = clock_now_ms() - begin_ms;
 	assert_true(took_ms >= 60 && took_ms <= 2000);
@@ -359,13 +336,12 @@ static void a_call_that_hangs_ends_at_its_deadline_and_the_next_one_works(void *
 }
 
 /* An answer that is there already may be taken all the same. */
-static void nobody_is_waited_for_when_the_deadline_has_passed(void **state)
+static void nobody_is_waited_for_when_the_deadline_has_passed(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 	uint64_t begin_ms = clock_now_ms();
 
-	(void)state;
 	fake.quorum = fake_quorum_hang;
 	assert_int_equal(cluster_attr_query("hang", &values, 0, &err), -1);
 	assert_int_equal(values.count, 0);
@@ -373,12 +349,11 @@ static void nobody_is_waited_for_when_the_deadline_has_passed(void **state)
 	assert_true(clock_now_ms() - begin_ms <= 2000);
 }
 
-static void a_library_that_aborts_is_an_error_and_the_next_call_works(void **state)
+static void a_library_that_aborts_is_an_error_and_the_next_call_works(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(cluster_attr_query("abort", &values, soon(), &err), -1);
 	assert_non_null(strstr(err.sentence, "its library ended the asking process"));
 	assert_int_equal(cluster_attr_query("two", &values, soon(), &err), 0);
@@ -387,47 +362,43 @@ static void a_library_that_aborts_is_an_error_and_the_next_call_works(void **sta
 
 /* --------------------------------------------------------------------------------------------------------------- attributes */
 
-static void setting_returns_when_the_new_value_was_seen(void **state)
+static void setting_returns_when_the_new_value_was_seen(void **)
 {
 	struct error err = {0};
-	char *value = NULL;
+	char *value = nullptr;
 
-	(void)state;
 	assert_int_equal(cluster_attr_set("a", "new", ATTR_PRIVATE, soon(), &err), 0);
 	assert_int_equal(attr_local("a", &value, soon(), &err), 0);
 	assert_string_equal(value, "new");
-	str_set(&value, NULL);
+	str_set(&value, nullptr);
 
-	assert_int_equal(cluster_attr_set("a", NULL, ATTR_PRIVATE, soon(), &err), 0);
+	assert_int_equal(cluster_attr_set("a", nullptr, ATTR_PRIVATE, soon(), &err), 0);
 	assert_int_equal(attr_local("a", &value, soon(), &err), 0);
 	assert_null(value);
 }
 
-static void setting_what_never_shows_is_a_failure(void **state)
+static void setting_what_never_shows_is_a_failure(void **)
 {
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(cluster_attr_set("never", "v", ATTR_PRIVATE, clock_now_ms() + 60, &err), -1);
 	assert_non_null(strstr(err.sentence, "did not answer in time when setting attribute never"));
 }
 
-static void a_refusal_comes_through_with_code_and_sentence(void **state)
+static void a_refusal_comes_through_with_code_and_sentence(void **)
 {
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(cluster_attr_set("refused", "v", ATTR_TRANSIENT, soon(), &err), -1);
 	assert_int_equal(err.code, OCF_ERR_PERM);
 	assert_string_equal(err.sentence, "refused, kind 1");
 }
 
-static void values_come_through_as_they_are(void **state)
+static void values_come_through_as_they_are(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(cluster_attr_query("two", &values, soon(), &err), 0);
 	assert_string_equal(attr_values_get(&values, "n1"), "+ -");
 	assert_string_equal(attr_values_get(&values, "n2"), "");
@@ -443,19 +414,18 @@ static void values_come_through_as_they_are(void **state)
 
 static char *updates_so_far(void)
 {
-	char *count = NULL;
+	char *count = nullptr;
 
-	assert_int_equal(attr_local("updates", &count, soon(), NULL), 0);
+	assert_int_equal(attr_local("updates", &count, soon(), nullptr), 0);
 	return count;
 }
 
-static void a_score_that_stays_the_same_is_not_written(void **state)
+static void a_score_that_stays_the_same_is_not_written(void **)
 {
-	_cleanup_free_ char *once = NULL, *twice = NULL, *score = NULL;
+	_cleanup_free_ char *once = nullptr, *twice = nullptr, *score = nullptr;
 	struct error err = {0};
 
-	(void)state;
-	assert_int_equal(cluster_score_set("db", NULL, soon(), &err), 0);
+	assert_int_equal(cluster_score_set("db", nullptr, soon(), &err), 0);
 	assert_int_equal(cluster_score_set("db", "100", soon(), &err), 0);
 	assert_int_equal(cluster_score_set("db", "100", soon(), &err), 0);
 	once = updates_so_far();
@@ -467,11 +437,10 @@ static void a_score_that_stays_the_same_is_not_written(void **state)
 	assert_string_equal(score, "90");
 }
 
-static void a_score_that_the_cib_has_lost_is_written_again(void **state)
+static void a_score_that_the_cib_has_lost_is_written_again(void **)
 {
 	struct error err = {0};
 
-	(void)state;
 	cib.stored = "100";
 	assert_int_equal(cluster_score_set("db", "100", soon(), &err), 0);
 	assert_int_equal(cluster_score_mend("db", "node1", soon(), &err), 0);
@@ -482,12 +451,11 @@ static void a_score_that_the_cib_has_lost_is_written_again(void **state)
 
 /* -------------------------------------------------------------------------------------------------------- nodes and quorum */
 
-static void nodes_come_through_with_their_membership(void **state)
+static void nodes_come_through_with_their_membership(void **)
 {
 	struct cluster_nodes nodes = {0};
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(cluster_nodes_query("db", &nodes, soon(), &err), 0);
 	assert_int_equal(nodes.count, 2);
 	assert_string_equal(nodes.items[0].name, "n1");
@@ -502,14 +470,13 @@ static void nodes_come_through_with_their_membership(void **state)
 	cluster_nodes_clear(&nodes);
 }
 
-static void pacemaker_says_which_node_this_is_and_whether_it_acts_on_a_resource_there(void **state)
+static void pacemaker_says_which_node_this_is_and_whether_it_acts_on_a_resource_there(void **)
 {
 	struct error err = {0};
-	char *name = NULL;
+	char *name = nullptr;
 	uint64_t id = 0;
 	bool managed = false;
 
-	(void)state;
 	assert_int_equal(cluster_node_local(&name, &id, soon(), &err), 0);
 	assert_string_equal(name, "n2");
 	assert_int_equal(id, 2);
@@ -520,11 +487,10 @@ static void pacemaker_says_which_node_this_is_and_whether_it_acts_on_a_resource_
 	free(name);
 }
 
-static void nothing_is_configured_while_a_node_joins(void **state)
+static void nothing_is_configured_while_a_node_joins(void **)
 {
 	struct error err = {0};
 
-	(void)state;
 	fake.nodes_query = fake_nodes_joining;
 	assert_int_equal(cluster_property_set("systole-db", "1.1:majority:3:n1", soon(), &err), -1);
 	assert_string_equal(err.sentence, "not while n2 joins the cluster");
@@ -533,21 +499,19 @@ static void nothing_is_configured_while_a_node_joins(void **state)
 	assert_int_equal(cluster_property_set("systole-db", "1.1:majority:3:n1", soon(), &err), 0);
 }
 
-static void what_was_given_to_nodes_for_good_comes_through(void **state)
+static void what_was_given_to_nodes_for_good_comes_through(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(cluster_attr_permanent("never", &values, soon(), &err), 0);
 	assert_int_equal(values.count, 1);
 	assert_string_equal(attr_values_get(&values, "n2"), "never");
 	attr_values_clear(&values);
 }
 
-static void quorum_is_unknown_unless_corosync_says_yes_or_no(void **state)
+static void quorum_is_unknown_unless_corosync_says_yes_or_no(void **)
 {
-	(void)state;
 	assert_int_equal(cluster_quorum(soon()), QUORUM_NO);
 	cluster_close();
 	fake.quorum = fake_quorum_garbage;
@@ -559,13 +523,12 @@ static void quorum_is_unknown_unless_corosync_says_yes_or_no(void **state)
 
 /* ------------------------------------------------------------------------------------------------------------- containment */
 
-static void the_library_sees_nothing_of_the_agent_but_the_way_to_talk(void **state)
+static void the_library_sees_nothing_of_the_agent_but_the_way_to_talk(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 	int fd = open("/dev/null", O_RDONLY);
 
-	(void)state;
 	setenv("OCF_RESKEY_CRM_meta_on_node", "n1", 1);
 	setenv("PCMK_debug", "yes", 1);
 	setenv("PCMK_ipc_buffer", "262144", 1);
@@ -578,14 +541,13 @@ static void the_library_sees_nothing_of_the_agent_but_the_way_to_talk(void **sta
 	close(fd);
 }
 
-static void what_the_library_prints_does_not_reach_the_exit_reason(void **state)
+static void what_the_library_prints_does_not_reach_the_exit_reason(void **)
 {
 	struct attr_values values = {0};
 	struct error err = {0};
 	char text[16];
 	int ends[2], kept = dup(2);
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	dup2(ends[1], 2);
 	assert_int_equal(cluster_attr_query("noise", &values, soon(), &err), 0);
@@ -596,30 +558,28 @@ static void what_the_library_prints_does_not_reach_the_exit_reason(void **state)
 	close(kept);
 }
 
-static void a_large_cib_comes_through_whole(void **state)
+static void a_large_cib_comes_through_whole(void **)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(cluster_cib(&text, soon(), &err), 0);
 	assert_int_equal(strspn(text, "x"), CIB_SIZE);
 	assert_int_equal(strlen(text), CIB_SIZE);
 }
 
 /* A detached worker is such a copy: two who talk over one socket would get each other's answers. */
-static void a_forked_copy_of_the_agent_asks_through_a_process_of_its_own(void **state)
+static void a_forked_copy_of_the_agent_asks_through_a_process_of_its_own(void **)
 {
-	_cleanup_free_ char *before = NULL, *after = NULL;
+	_cleanup_free_ char *before = nullptr, *after = nullptr;
 	struct error err = {0};
 	int status = -1;
 	pid_t pid;
 
-	(void)state;
 	assert_int_equal(cluster_property_get("who asks", &before, soon(), &err), 0);
 	pid = fork();
 	if (pid == 0) {
-		char *name = NULL;
+		char *name = nullptr;
 		bool other = cluster_property_get("who asks", &name, soon(), &err) == 0 && !str_equal(name, before);
 
 		free(name);
@@ -632,17 +592,16 @@ static void a_forked_copy_of_the_agent_asks_through_a_process_of_its_own(void **
 	assert_string_equal(after, before);
 }
 
-static void closing_is_harmless_at_any_time_and_leaves_no_process(void **state)
+static void closing_is_harmless_at_any_time_and_leaves_no_process(void **)
 {
 	struct error err = {0};
-	char *name = NULL;
+	char *name = nullptr;
 
-	(void)state;
 	cluster_close();
 	cluster_close();
 	assert_int_equal(cluster_property_get("who asks", &name, soon(), &err), 0);
 	cluster_close();
-	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
+	assert_int_equal(waitpid(-1, nullptr, WNOHANG), -1);
 	assert_int_equal(errno, ECHILD);
 	free(name);
 }
@@ -675,5 +634,5 @@ int main(void)
 	    cmocka_unit_test_setup(closing_is_harmless_at_any_time_and_leaves_no_process, setup),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -11,10 +11,7 @@
 	{                                     \
 #field, request->field, false \
 	}
-#define FLAG(field)                          \
-	{                                    \
-#field, NULL, request->field \
-	}
+#define FLAG(field) {#field, nullptr, request->field}
 #define ANSWER(name, question)                          \
 	{                                               \
 		name, request->answers[question], false \
@@ -32,7 +29,7 @@ static char *meaning_of(const struct command *command, const struct request *req
 	/* clang-format on */
 	struct strbuf meaning = {0};
 	strbuf_add(&meaning, command->name);
-	for (size_t i = 0; i < ARRAY_LENGTH(fields); i++)
+	for (size_t i = 0; i < countof(fields); i++)
 		if (fields[i].text)
 			strbuf_addf(&meaning, " %s=<%s>", fields[i].name, fields[i].text);
 		else if (fields[i].flag)
@@ -47,7 +44,7 @@ static char *parsed(const char *line)
 	struct request request = {0};
 	const struct command *command;
 	struct error err;
-	assert_int_equal(words_split(line, " ", &words, NULL), 0);
+	assert_int_equal(words_split(line, " ", &words, nullptr), 0);
 	int rc = options_parse((int)words.count, words.items, &command, &request, &err);
 	_cleanup_free_ char *fencing = (char *)request.answers[SETUP_FENCING], *left = words_joined(&words);
 	assert_null(strstr(left, "password=secret"));
@@ -84,7 +81,7 @@ extern const char remote_scripts[];
 /* Returns the command's help, followed by the general one. The caller frees. */
 static char *help_of(const struct command *command)
 {
-	char *help = NULL;
+	char *help = nullptr;
 	size_t length;
 	FILE *out = open_memstream(&help, &length);
 	help_command(command, out);
@@ -101,7 +98,7 @@ TEST(the_help_has_what_released_commands_search_it_for)
 	while (!str_equal(setup->name, "setup"))
 		setup++;
 	_cleanup_free_ char *help = help_of(setup);
-	for (size_t i = 0; i < ARRAY_LENGTH(wanted); i++)
+	for (size_t i = 0; i < countof(wanted); i++)
 		assert_non_null(strstr(help, wanted[i]));
 }
 
@@ -113,14 +110,14 @@ TEST(a_node_is_judged_by_its_version)
 					      {"systole 0.1.0\n  passwords  give", "3"},
 					      {"systole 0.4.0 (2678b76)\nno library", "34"},
 					      {"systole 0.10.0 (1)", "34"}};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-		_cleanup_free_ char *output = NULL,
+	for (size_t i = 0; i < countof(rows); i++) {
+		_cleanup_free_ char *output = nullptr,
 				    *script = str_printf(
 					"%s\nsystole() { echo '%s'; }; for n in 3 4; do (systole_require 0.$n.0) && printf $n; done; :",
 					remote_scripts, rows[i][0]);
 		const struct program shell = {
 		    .argv = WORDS("sh"), .input = script, .ret_output = &output, .uid = geteuid(), .gid = getegid()};
-		assert_int_equal(program_run(&shell, NULL), 0);
+		assert_int_equal(program_run(&shell, nullptr), 0);
 		assert_string_equal(output, rows[i][1]);
 	}
 }
@@ -169,7 +166,7 @@ TEST(what_would_be_dropped_is_refused_by_name)
 	    {"drill node3", "it takes no word 'node3'"},
 	    {"swichover", "there is no command 'swichover'"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *line = str_printf("systole %s", rows[i][0]), *meaning = parsed(line);
 		if (!strstr(meaning, rows[i][1]))
 			fail_msg("%s: %s", line, meaning);
@@ -179,7 +176,7 @@ TEST(what_would_be_dropped_is_refused_by_name)
 TEST(each_command_line_of_the_released_manuals_keeps_its_meaning)
 {
 	_cleanup_free_ char *path = str_printf("%s/tests/golden/commands/released.txt", getenv("srcdir") ? getenv("srcdir") : "."),
-			    *line = NULL;
+			    *line = nullptr;
 	FILE *file = fopen(path, "r");
 	size_t count = 0;
 	assert_non_null(file);
@@ -205,7 +202,7 @@ TEST(no_word_of_a_random_command_line_is_dropped)
 		int count = 1 + rand_r(&seed) % 5, marked = rand_r(&seed) % count;
 		strbuf_add(&line, "systole");
 		for (int i = 0; i < count; i++)
-			strbuf_addf(&line, " %s", i == marked ? "MARK" : pool[(size_t)rand_r(&seed) % ARRAY_LENGTH(pool)]);
+			strbuf_addf(&line, " %s", i == marked ? "MARK" : pool[(size_t)rand_r(&seed) % countof(pool)]);
 		_cleanup_free_ char *meaning = parsed(line.text);
 		accepted += !str_starts(meaning, "refused");
 		const char *rest = strstr(line.text, "MARK");
@@ -226,5 +223,5 @@ int main(void)
 	    cmocka_unit_test(each_command_line_of_the_released_manuals_keeps_its_meaning),
 	    cmocka_unit_test(no_word_of_a_random_command_line_is_dropped),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -12,7 +12,7 @@ static const char *const whole_runs[] = {"systole restart", "systole restart --s
 TEST(each_command_shows_its_golden_screen_and_no_dry_run_or_refusal_changes_anything)
 {
 	_cleanup_free_ char *path = str_printf("%s/tests/golden/commands/screens.txt", getenv("srcdir") ? getenv("srcdir") : "."),
-			    *line = NULL;
+			    *line = nullptr;
 	_cleanup_strbuf_ struct strbuf golden = {0}, shown = {0};
 	FILE *file = fopen(path, "r");
 	assert_non_null(file);
@@ -28,7 +28,7 @@ TEST(each_command_shows_its_golden_screen_and_no_dry_run_or_refusal_changes_anyt
 	}
 	fclose(file);
 	if (getenv("SYSTOLE_WRITE"))
-		assert_int_equal(file_write(path, shown.text, 0644, NULL), 0);
+		assert_int_equal(file_write(path, shown.text, 0644, nullptr), 0);
 	size_t same = 0;
 	while (golden.text[same] && golden.text[same] == shown.text[same])
 		same++;
@@ -39,13 +39,13 @@ TEST(each_command_shows_its_golden_screen_and_no_dry_run_or_refusal_changes_anyt
 TEST(the_runbook_shows_the_screen_of_nodes_that_differ)
 {
 	_cleanup_free_ char *path = str_printf("%s/tests/golden/commands/differ.txt", getenv("srcdir") ? getenv("srcdir") : "."),
-			    *screen = fake_run("[checks node1-differs node3-differs] systole compare shop.orders", 0), *golden = NULL;
+			    *screen = fake_run("[checks node1-differs node3-differs] systole compare shop.orders", 0), *golden = nullptr;
 	assert_non_null(strstr(screen, "(status 1)"));
 	_cleanup_free_ char *shown =
 	    str_printf("node1# systole compare shop.orders\n%.*s", (int)(strstr(screen, "(status 1)") - screen), screen);
 	if (getenv("SYSTOLE_WRITE"))
-		assert_int_equal(file_write(path, shown, 0644, NULL), 0);
-	assert_int_equal(__real_file_read(path, 1 << 20, &golden, NULL), 0);
+		assert_int_equal(file_write(path, shown, 0644, nullptr), 0);
+	assert_int_equal(__real_file_read(path, 1 << 20, &golden, nullptr), 0);
 	assert_string_equal(golden, shown);
 }
 
@@ -55,7 +55,7 @@ TEST(the_metrics_tell_what_the_comparison_has_found_and_await_only_what_the_back
 	static const char *const rows[][4] = {
 	    {"passed", "equal_timestamp_seconds", "node3", "1699989200"},
 	    {"passed node3-lags", "equal_timestamp_seconds", "node3", "0"},
-	    {"passed node3-old", "equal_timestamp_seconds", "node3", NULL},
+	    {"passed node3-old", "equal_timestamp_seconds", "node3", nullptr},
 	    {"passed", "pages_checked_timestamp_seconds", "node3", "1699985600"},
 	    {"passed node3-differs", "differs", "node3", "1"},
 	    {"passed node3-differs", "differs", "node1", "0"},
@@ -64,20 +64,20 @@ TEST(the_metrics_tell_what_the_comparison_has_found_and_await_only_what_the_back
 	    {"node3-was-damaged", "damaged", "node1", "0"},
 	    {"passed myisam", "tables_left_out", "node1", "7"},
 	    {"node1-skips", "files_left_out", "node1", "3"},
-	    {"passed", "comparison_awaited_timestamp_seconds", NULL, "1699985600"},
-	    {"passed compare-off", "comparison_awaited_timestamp_seconds", NULL, NULL},
-	    {"", "comparison_awaited_timestamp_seconds", NULL, "1699985600"},
-	    {"node3-unchecked", "comparison_awaited_timestamp_seconds", NULL, NULL},
-	    {"node3-old", "comparison_awaited_timestamp_seconds", NULL, NULL},
-	    {"single", "comparison_awaited_timestamp_seconds", NULL, NULL},
-	    {"standby-site", "comparison_awaited_timestamp_seconds", NULL, NULL},
+	    {"passed", "comparison_awaited_timestamp_seconds", nullptr, "1699985600"},
+	    {"passed compare-off", "comparison_awaited_timestamp_seconds", nullptr, nullptr},
+	    {"", "comparison_awaited_timestamp_seconds", nullptr, "1699985600"},
+	    {"node3-unchecked", "comparison_awaited_timestamp_seconds", nullptr, nullptr},
+	    {"node3-old", "comparison_awaited_timestamp_seconds", nullptr, nullptr},
+	    {"single", "comparison_awaited_timestamp_seconds", nullptr, nullptr},
+	    {"standby-site", "comparison_awaited_timestamp_seconds", nullptr, nullptr},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *line = str_printf("[checks in-2023 %s] systole metrics", rows[i][0]), *screen = fake_run(line, 0),
 				    *node = rows[i][2] ? str_printf(",node=\"%s\"", rows[i][2]) : str_dup(""),
 				    *series = str_printf("\nsystole_%s{cluster=\"systole@node1\",database=\"db\"%s} ", rows[i][1], node);
 		const char *sample = strstr(screen, series);
-		_cleanup_free_ char *value = sample ? str_ndup(sample + strlen(series), strcspn(sample + strlen(series), "\n")) : NULL;
+		_cleanup_free_ char *value = sample ? str_ndup(sample + strlen(series), strcspn(sample + strlen(series), "\n")) : nullptr;
 		if (!strstr(screen, "(status 0)") || !str_equal(value, rows[i][3]))
 			fail_msg("%s: %s is %s", line, series, value ? value : "absent");
 	}
@@ -85,12 +85,12 @@ TEST(the_metrics_tell_what_the_comparison_has_found_and_await_only_what_the_back
 
 TEST(the_plan_that_is_shown_is_the_list_that_is_run)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(whole_runs); i++) {
+	for (size_t i = 0; i < countof(whole_runs); i++) {
 		_cleanup_free_ char *screen = fake_run(whole_runs[i], 0);
 		_cleanup_strbuf_ struct strbuf planned = {0}, run = {0};
 		if (!strstr(screen, FAKE_CHANGED "(status 0)"))
 			fail_msg("%s: %s", whole_runs[i], screen);
-		for (char *rest = NULL, *line = strtok_r(screen, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+		for (char *rest = nullptr, *line = strtok_r(screen, "\n", &rest); line; line = strtok_r(nullptr, "\n", &rest))
 			if (strchr("[123456789", *line))
 				strbuf_addf(*line == '[' ? &run : &planned, "%s\n", strchr(line, ' '));
 		assert_non_null(run.text);
@@ -100,7 +100,7 @@ TEST(the_plan_that_is_shown_is_the_list_that_is_run)
 
 TEST(an_interruption_at_any_change_ends_the_command_and_says_what_is_left)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(whole_runs); i++)
+	for (size_t i = 0; i < countof(whole_runs); i++)
 		for (unsigned int change = 1;; change++) {
 			_cleanup_free_ char *screen = fake_run(whole_runs[i], change);
 			const char *end = strstr(screen, strstr(screen, "(signal 2)") ? "Interrupted at step" : "Stopped: ");
@@ -117,7 +117,7 @@ TEST(no_command_that_changes_the_cluster_begins_while_another_has_the_lock)
 	    "switchover",	 "drill",     "restart",      "add node4",	"remove node3",
 	    "rebuild node3",	 "passwords", "certificates", "adopt --user a", "restore --latest --cluster",
 	    "backup --take-over"};
-	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
+	for (size_t i = 0; i < countof(lines); i++) {
 		_cleanup_free_ char *line = str_printf("[locked] systole %s --ssh --yes", lines[i]), *screen = fake_run(line, 0);
 		if (!strstr(screen, "systole passwords is running on node3") || strstr(screen, FAKE_CHANGED) ||
 		    !strstr(screen, "(status 1)"))
@@ -130,7 +130,7 @@ TEST(no_emergency_command_is_held_up_by_the_lock)
 	static const char *const lines[] = {"minority] systole force-quorum node2 node3",
 					    "standby-site site-down] systole site --take-over", "no-primary alone] systole give-up node2",
 					    "here-primary] systole accounts", "blocked] systole run-alone"};
-	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
+	for (size_t i = 0; i < countof(lines); i++) {
 		_cleanup_free_ char *line = str_printf("[locked declines %s", lines[i]), *screen = fake_run(line, 0);
 		if (!strstr(screen, "Note: systole passwords is running on node3") || !strstr(screen, "\n1. "))
 			fail_msg("%s: %s", line, screen);
@@ -152,7 +152,7 @@ TEST(a_script_gets_what_the_earliest_release_gave_it)
 					      {"[cold] systole restart --yes", "waits for at most 60 s"},
 					      {"[cold] systole restart --yes", "It is not warm yet, and takes over"},
 					      {"[edited] systole restart --set max_lag=9s --dry-run", "Switch over"}};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *screen = fake_run(rows[i][0], 0);
 		if (!strstr(screen, rows[i][1]))
 			fail_msg("%s: %s", rows[i][0], screen);
@@ -172,5 +172,5 @@ int main(void)
 	    cmocka_unit_test(a_plan_for_a_standby_site_ends_with_a_takeover),
 	    cmocka_unit_test(a_script_gets_what_the_earliest_release_gave_it),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -105,7 +105,7 @@ TEST(a_replica_that_alone_differs_is_barred_if_the_other_can_be_promoted)
 TEST(nobody_is_barred_unless_another_replica_was_equal_at_that_place)
 {
 	static const char *const cases[] = {"rr", "rl", "re", "rd"};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		_cleanup_results_ struct compare_results results = once_equal();
 		table(&results, "t", cases[i], NOW + 11);
 		assert_true(results_differs(&results, "b"));
@@ -241,7 +241,7 @@ TEST(a_former_primary_is_barred_only_after_it_has_once_matched_the_new_one)
 {
 	/* What was known before the change: a dispute; a dispute of which the successor was left out; nothing. */
 	static const char *const cases[] = {"rr", "lr", "=="};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		_cleanup_results_ struct compare_results results = once_equal();
 		table(&results, "t", cases[i], NOW + 11);
 		pass_under_b(&results, "r=", NOW + 20);
@@ -308,7 +308,7 @@ TEST(the_newer_results_win_and_keep_the_running_pass)
 	results_take_newer(&newest, newer);
 	results_take_newer(&newest, older);
 	results_take_newer(&newest, "serial=7");
-	results_take_newer(&newest, NULL);
+	results_take_newer(&newest, nullptr);
 	assert_int_equal(newest.serial, 6);
 	table(&own, "u", "=l", NOW + 11);
 	results_running_take(&newest, &own);
@@ -353,7 +353,7 @@ TEST(results_of_the_last_release_are_read_and_bring_no_ended_difference_back)
 {
 #define OF_0_6_0 " since=1 reference=a tried=0 next=-,0,0 last=0,0,0,0,-,x running=0,0,0,0,-,x node0=b,2,0,0,1,0,x,0"
 	_cleanup_results_ struct compare_results results = {0};
-	_cleanup_free_ char *place = compare_place_format(&(struct compare_place){(char *)"shop", (char *)"t", NULL}, false),
+	_cleanup_free_ char *place = compare_place_format(&(struct compare_place){(char *)"shop", (char *)"t", nullptr}, false),
 			    *found = str_printf("serial=100000" OF_0_6_0 " differs0=b,%s,rows,90,90,90,", place);
 	results_take_newer(&results, found);
 	assert_true(results_differs(&results, "b"));
@@ -403,7 +403,7 @@ TEST(a_pass_waits_long_for_a_lagging_voter_and_not_for_a_delayed_replica)
 	const struct peer_facts voter = {.role = ROLE_REPLICA}, leaf = {.role = ROLE_LEAF};
 	assert_true(compare_patience_ms(UNCOMPARED_LAG, &voter, false) >= 3600000);
 	assert_true(compare_patience_ms(UNCOMPARED_LAG, &leaf, false) <= 60000);
-	assert_true(compare_patience_ms(UNCOMPARED_NO_ANSWER, NULL, true) > compare_patience_ms(UNCOMPARED_NO_ANSWER, NULL, false));
+	assert_true(compare_patience_ms(UNCOMPARED_NO_ANSWER, nullptr, true) > compare_patience_ms(UNCOMPARED_NO_ANSWER, nullptr, false));
 	assert_int_equal(compare_patience_ms(UNCOMPARED_SERIES, &voter, true), 0);
 }
 
@@ -421,7 +421,7 @@ static uint64_t left_of(const struct compared_reads *reads, const char *address,
 {
 	_cleanup_(hot_indexes_clear) struct hot_indexes hot = {0};
 	hot_indexes_add(&hot, "shop", name, "PRIMARY", 1000, 100000);
-	hot_indexes_count(&hot, "shop", name, NULL, counter);
+	hot_indexes_count(&hot, "shop", name, nullptr, counter);
 	compared_reads_subtract(reads, address, uptime_s, NOW, &hot);
 	return hot.items[0].reads;
 }
@@ -451,7 +451,7 @@ TEST(the_warmer_subtracts_what_comparisons_have_read_on_that_server_since_its_st
 	assert_int_equal(left_of(&reads, "a", 500, "t", 5000), 5000);
 
 	reads.advance = 1000000;
-	reads.from = (struct compare_place){str_dup("shop"), str_dup("u"), NULL};
+	reads.from = (struct compare_place){str_dup("shop"), str_dup("u"), nullptr};
 	assert_int_equal(left_of(&reads, "a", 500, "u", 400000), 0);
 	assert_int_equal(left_of(&reads, "a", 500, "s", 400000), 400000);
 	mutate(text, reads_survive);
@@ -463,7 +463,7 @@ TEST(reads_are_estimated_only_for_a_table_that_a_pass_may_have_read_without_coun
 	_cleanup_(hot_indexes_clear) struct hot_indexes hot = {0};
 	int server = compared_reads_server(&reads, "a", 500, NOW);
 	hot_indexes_add(&hot, "shop", "small", "PRIMARY", 1, 500);
-	hot_indexes_count(&hot, "shop", "small", NULL, 1000);
+	hot_indexes_count(&hot, "shop", "small", nullptr, 1000);
 	compared_reads_subtract(&reads, "a", 500, NOW, &hot);
 	assert_int_equal(hot.items[0].reads, 0);
 	assert_int_equal(left_of(&reads, "a", 500, "new", 100000), 100000);
@@ -482,7 +482,7 @@ static uint64_t surveyed(const struct compared_reads *reads, uint64_t counter, c
 {
 	_cleanup_(hot_indexes_clear) struct hot_indexes hot = {0};
 	hot_indexes_add(&hot, "shop", "t", "PRIMARY", 1000, 100000);
-	hot_indexes_count(&hot, "shop", "t", NULL, counter);
+	hot_indexes_count(&hot, "shop", "t", nullptr, counter);
 	compared_reads_subtract(reads, "a", 500, NOW, &hot);
 	_cleanup_free_ char *before = *history;
 	*history = hot_indexes_age(&hot, before, 1, 500);
@@ -492,7 +492,7 @@ static uint64_t surveyed(const struct compared_reads *reads, uint64_t counter, c
 TEST(a_table_that_clients_have_read_stays_warm_while_it_is_compared)
 {
 	_cleanup_(compared_reads_clear) struct compared_reads reads = {0};
-	_cleanup_free_ char *history = NULL;
+	_cleanup_free_ char *history = nullptr;
 	(void)compared_reads_server(&reads, "a", 500, NOW);
 	assert_int_equal(surveyed(&reads, 100000, &history), 100000);
 	reads.advance = 4000000;
@@ -531,5 +531,5 @@ int main(void)
 	    cmocka_unit_test(reads_are_estimated_only_for_a_table_that_a_pass_may_have_read_without_counting),
 	    cmocka_unit_test(a_table_that_clients_have_read_stays_warm_while_it_is_compared),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

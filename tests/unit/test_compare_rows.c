@@ -50,13 +50,13 @@ static void sample_make(struct sample *sample)
 
 TEST(what_a_dump_or_an_upgrade_changes_is_no_difference)
 {
-	EXPECT_DIFFERENCE(node.columns[0].column_type = "int", NULL);
-	EXPECT_DIFFERENCE(node.columns[1].collation = "utf8mb3_bin", NULL);
-	EXPECT_DIFFERENCE(node.columns[3].default_text = "0.1", NULL);
-	EXPECT_DIFFERENCE(node.columns[1].default_text = "?", NULL);
-	EXPECT_DIFFERENCE(node.parts[3].index = "renamed", NULL);
-	EXPECT_DIFFERENCE(node.definition.part_count = 5, NULL);
-	EXPECT_DIFFERENCE(node.definition.printed = "(\n  CONSTRAINT `g` FOREIGN KEY (`e`) REFERENCES `renamed` (`id`)\n)", NULL);
+	EXPECT_DIFFERENCE(node.columns[0].column_type = "int", nullptr);
+	EXPECT_DIFFERENCE(node.columns[1].collation = "utf8mb3_bin", nullptr);
+	EXPECT_DIFFERENCE(node.columns[3].default_text = "0.1", nullptr);
+	EXPECT_DIFFERENCE(node.columns[1].default_text = "?", nullptr);
+	EXPECT_DIFFERENCE(node.parts[3].index = "renamed", nullptr);
+	EXPECT_DIFFERENCE(node.definition.part_count = 5, nullptr);
+	EXPECT_DIFFERENCE(node.definition.printed = "(\n  CONSTRAINT `g` FOREIGN KEY (`e`) REFERENCES `renamed` (`id`)\n)", nullptr);
 	expect(definition_without_counter("x\n) ENGINE=InnoDB AUTO_INCREMENT=17 COMMENT='a'"), "x\n) ENGINE=InnoDB COMMENT='a'");
 }
 
@@ -87,12 +87,13 @@ TEST(a_range_follows_the_index)
 {
 	_cleanup_(layout_clear) struct layout layout;
 	unique_layout_make(&layout);
-	expect(layout_range(&layout, "61,2", NULL), "TRUE AND (`s` > _utf8 X'61' OR `s` = _utf8 X'61' AND (FALSE OR `e` = 0 OR `e` = 1))");
-	expect(layout_range(&layout, NULL, ",2"),
+	expect(layout_range(&layout, "61,2", nullptr),
+	       "TRUE AND (`s` > _utf8 X'61' OR `s` = _utf8 X'61' AND (FALSE OR `e` = 0 OR `e` = 1))");
+	expect(layout_range(&layout, nullptr, ",2"),
 	       "TRUE AND (`s` < _utf8 X'' OR `s` = _utf8 X'' AND (FALSE OR `e` = 3) OR `s` = _utf8 X'' AND `e` = 2)");
 	expect(layout_row_shown(&layout, "6162,1"), "`s` = 'ab' AND `e` = 1");
 	expect(layout_row_shown(&layout, "1B27,1"), "`s` = _utf8 X'1B27' AND `e` = 1");
-	expect(layout_key_above(&layout, "61,2", 10), NULL);
+	expect(layout_key_above(&layout, "61,2", 10), nullptr);
 }
 
 TEST(only_a_key_that_names_each_row_is_used)
@@ -105,7 +106,7 @@ TEST(only_a_key_that_names_each_row_is_used)
 		sample.columns[1].is_nullable = flaw == 0;
 		sample.parts[2].is_visible = flaw != 1;
 		sample.parts[1].type = flaw == 2 ? "HASH" : "BTREE";
-		sample.columns[2].expression = flaw == 3 ? "id + 1" : NULL;
+		sample.columns[2].expression = flaw == 3 ? "id + 1" : nullptr;
 		layout_make("t", &sample.definition, &layout);
 		assert_int_equal(layout.key_length, 0);
 	}
@@ -118,8 +119,8 @@ TEST(the_bound_of_a_dense_chunk_is_computed_without_overflow)
 	sample_make(&sample);
 	layout_make("t", &sample.definition, &layout);
 	expect(layout_key_above(&layout, "5", 10), "15");
-	expect(layout_key_above(&layout, "-5", 10), NULL);
-	expect(layout_key_above(&layout, "18446744073709551610", 10), NULL);
+	expect(layout_key_above(&layout, "-5", 10), nullptr);
+	expect(layout_key_above(&layout, "18446744073709551610", 10), nullptr);
 }
 
 static void text_random(char *text, size_t size, const char *alphabet, unsigned int *seed)
@@ -140,7 +141,7 @@ TEST(random_keys_and_places_are_refused_or_harmless)
 		struct compare_place place;
 		text_random(text, sizeof(text), "0011A,,'\\- )", &seed);
 		_cleanup_free_ char *condition = layout_row(&layout, text);
-		keys += condition != NULL;
+		keys += condition != nullptr;
 		assert_true(!condition || strspn(text, "01A,") == strlen(text));
 		text_random(text, sizeof(text), "0166a..-", &seed);
 		if (compare_place_parse(text, &place)) {
@@ -161,7 +162,7 @@ TEST(owned_transactions_lose_their_sessions)
 	_cleanup_gtid_ struct gtid_set *owned = compare_owned_parse(UUID ":5#10:6#11:9#3"), *none = compare_owned_parse("");
 	expect(gtid_set_format(owned), UUID ":5-6:9");
 	assert_true(gtid_set_empty(none));
-	assert_null(compare_owned_parse(NULL));
+	assert_null(compare_owned_parse(nullptr));
 }
 
 #define LISTING(...) ((struct listing){(char *[]){__VA_ARGS__}, sizeof((char *[]){__VA_ARGS__}) / sizeof(char *)})
@@ -192,13 +193,13 @@ TEST(too_many_suspects_or_a_missing_checksum_leave_the_node_open)
 {
 	_cleanup_(suspects_clear) struct suspects suspects = {0};
 	char *entries[SUSPECTS_MAX + 1];
-	suspects_add(&suspects, LISTING(T("1=1")), LISTING(NULL), 1);
-	for (size_t i = 0; i < ARRAY_LENGTH(entries); i++)
+	suspects_add(&suspects, LISTING(T("1=1")), LISTING(nullptr), 1);
+	for (size_t i = 0; i < countof(entries); i++)
 		entries[i] = str_printf("%zu=1", i);
-	suspects_add(&suspects, (struct listing){0}, (struct listing){entries, ARRAY_LENGTH(entries)}, 4);
+	suspects_add(&suspects, (struct listing){0}, (struct listing){entries, countof(entries)}, 4);
 	assert_int_equal(suspects.count, SUSPECTS_MAX);
 	assert_int_equal(suspects.incomplete, 5);
-	for (size_t i = 0; i < ARRAY_LENGTH(entries); i++)
+	for (size_t i = 0; i < countof(entries); i++)
 		free(entries[i]);
 }
 
@@ -275,5 +276,5 @@ int main(void)
 	    cmocka_unit_test(the_fixed_cost_of_a_statement_does_not_shrink_the_chunks),
 	    cmocka_unit_test(chunks_are_sized_by_time_and_by_the_length_of_keys),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -19,7 +19,7 @@ static struct config loaded(const char *const *env)
 
 static void assert_refused(const char *assignment, enum ocf_code code, const char *part)
 {
-	const char *env[] = {assignment, USUAL, NULL};
+	const char *env[] = {assignment, USUAL, nullptr};
 	struct config config;
 	struct error err;
 
@@ -31,13 +31,13 @@ static void assert_refused(const char *assignment, enum ocf_code code, const cha
 
 TEST(followers_are_hosts_with_or_without_a_port)
 {
-	const char *env[] = {"OCF_RESKEY_followers= dr.example.com  10.0.1.7:3307 [fd00::7]:3308 [fd00::8]", NULL};
+	const char *env[] = {"OCF_RESKEY_followers= dr.example.com  10.0.1.7:3307 [fd00::7]:3308 [fd00::8]", nullptr};
 	static const char *const hosts[] = {"dr.example.com", "10.0.1.7", "fd00::7", "fd00::8"};
 	static const uint64_t ports[] = {3306, 3307, 3308, 3306};
 	struct config config = loaded(env);
 
-	assert_int_equal(config.followers.count, ARRAY_LENGTH(hosts));
-	for (size_t i = 0; i < ARRAY_LENGTH(hosts); i++) {
+	assert_int_equal(config.followers.count, countof(hosts));
+	for (size_t i = 0; i < countof(hosts); i++) {
 		assert_string_equal(config.followers.items[i].host, hosts[i]);
 		assert_int_equal(config.followers.items[i].port, ports[i]);
 	}
@@ -46,7 +46,7 @@ TEST(followers_are_hosts_with_or_without_a_port)
 
 TEST(the_other_site_is_one_host)
 {
-	const char *env[] = {"OCF_RESKEY_other_site=10.1.0.51:3307", NULL};
+	const char *env[] = {"OCF_RESKEY_other_site=10.1.0.51:3307", nullptr};
 	struct config config = loaded(env);
 
 	assert_string_equal(config.other_site.host, "10.1.0.51");
@@ -57,7 +57,7 @@ TEST(the_other_site_is_one_host)
 
 TEST(without_any_parameter_everything_has_its_default)
 {
-	const char *env[] = {NULL};
+	const char *env[] = {nullptr};
 	struct config config = loaded(env);
 
 	assert_string_equal(config.datadir, "/var/lib/mysql");
@@ -97,7 +97,7 @@ TEST(the_parameters_of_a_cluster_are_read)
 			     "OCF_RESKEY_CRM_meta_notify_operation=promote",
 			     "OCF_RESKEY_CRM_meta_notify_promote_uname= node2 ",
 			     "OCF_RESKEY_CRM_meta_notify_active_uname=node1 node2 node3",
-			     NULL};
+			     nullptr};
 	struct config config = loaded(env);
 
 	assert_int_equal(config.durability, DURABILITY_ASYNC);
@@ -122,7 +122,7 @@ TEST(the_parameters_of_a_cluster_are_read)
 
 TEST(a_clone_max_that_is_too_large_is_not_one)
 {
-	const char *env[] = {"OCF_RESKEY_CRM_meta_clone_max=100", USUAL, NULL};
+	const char *env[] = {"OCF_RESKEY_CRM_meta_clone_max=100", USUAL, nullptr};
 	struct config config = loaded(env);
 
 	assert_int_equal(config.instance.clone_max, 64);
@@ -131,7 +131,7 @@ TEST(a_clone_max_that_is_too_large_is_not_one)
 
 TEST(two_nodes_to_promote_are_no_candidate)
 {
-	const char *env[] = {USUAL, "OCF_RESKEY_CRM_meta_notify_promote_uname=node2 node3", NULL};
+	const char *env[] = {USUAL, "OCF_RESKEY_CRM_meta_notify_promote_uname=node2 node3", nullptr};
 	struct config config = loaded(env);
 
 	assert_null(config.instance.notify_promote);
@@ -145,7 +145,7 @@ static const char *transition_with(const char *most, const char *promoted, const
 			    *b = str_printf("OCF_RESKEY_CRM_meta_notify_promoted_uname=%s", promoted),
 			    *c = str_printf("OCF_RESKEY_CRM_meta_notify_demote_uname=%s", demote),
 			    *d = str_printf("OCF_RESKEY_CRM_meta_notify_promote_uname=%s", promote);
-	const char *env[] = {USUAL, a, b, c, d, NULL};
+	const char *env[] = {USUAL, a, b, c, d, nullptr};
 	_cleanup_(config_clear) struct config config = loaded(env);
 	if (config.instance.notify_surplus)
 		return "surplus";
@@ -173,7 +173,7 @@ static bool switchover_with(const char *type, const char *demote, const char *pr
 
 	while (env[count])
 		count++;
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		snprintf(assignments[i], sizeof(assignments[i]), "OCF_RESKEY_CRM_meta_notify_%s=%s", names[i], values[i]);
 		env[count++] = assignments[i];
 	}
@@ -237,7 +237,7 @@ TEST(variables_are_checked_when_they_are_read)
 TEST(what_an_option_file_takes_is_taken)
 {
 	const char *env[] = {"OCF_RESKEY_durability=Majority", "OCF_RESKEY_provision=AUTO",
-			     "OCF_RESKEY_promoted_sysvars=Sort-Buffer-Size = 1M; max_connections=9", NULL};
+			     "OCF_RESKEY_promoted_sysvars=Sort-Buffer-Size = 1M; max_connections=9", nullptr};
 	struct config config = loaded(env);
 
 	assert_int_equal(config.durability, DURABILITY_MAJORITY);
@@ -250,14 +250,15 @@ TEST(what_an_option_file_takes_is_taken)
 TEST(what_runs_keeps_the_value_of_a_parameter_that_cannot_be_taken_any_more)
 {
 	const char *kept[] = {"OCF_RESKEY_durability=majority", "OCF_RESKEY_promoted_sysvars=a=1", "OCF_RESKEY_credentials=/c",
-			      "OCF_RESKEY_max_lag=5s", "OCF_RESKEY_followers=a b", NULL};
-	const char *env[] = {"OCF_RESKEY_durability=best", "OCF_RESKEY_promoted_sysvars=b=2;read_only=1", "OCF_RESKEY_max_lag=7s",
-			     "OCF_RESKEY_port=33o6", "OCF_RESKEY_followers=c d:x", "OCF_RESKEY_CRM_meta_on_node=a",
-			     "OCF_RESKEY_CRM_meta_clone_max=3", NULL};
+			      "OCF_RESKEY_max_lag=5s",		"OCF_RESKEY_followers=a b",	   nullptr};
+	const char *env[] = {"OCF_RESKEY_durability=best",	"OCF_RESKEY_promoted_sysvars=b=2;read_only=1",
+			     "OCF_RESKEY_max_lag=7s",		"OCF_RESKEY_port=33o6",
+			     "OCF_RESKEY_followers=c d:x",	"OCF_RESKEY_CRM_meta_on_node=a",
+			     "OCF_RESKEY_CRM_meta_clone_max=3", nullptr};
 	struct config config;
 	struct error err;
 
-	assert_int_equal(config_load_over((char *const *)env, (char *const *)kept, NULL, &config, &err), 0);
+	assert_int_equal(config_load_over((char *const *)env, (char *const *)kept, nullptr, &config, &err), 0);
 	assert_non_null(strstr(config.doubt, "parameter port: \"33o6\""));
 	assert_int_equal(config.port, 3306);
 	assert_int_equal(config.durability, DURABILITY_MAJORITY);
@@ -268,14 +269,14 @@ TEST(what_runs_keeps_the_value_of_a_parameter_that_cannot_be_taken_any_more)
 	assert_string_equal(config.followers.items[1].host, "b");
 	assert_string_equal(config.credentials, "/c");
 	config_clear(&config);
-	assert_int_equal(config_load_over((char *const *)env, (char *const *)env, NULL, &config, &err), -1);
+	assert_int_equal(config_load_over((char *const *)env, (char *const *)env, nullptr, &config, &err), -1);
 }
 
 TEST(where_no_server_starts_with_them_all_is_as_before_but_the_data_directory)
 {
-	const char *kept[] = {"OCF_RESKEY_config=/old.cnf", "OCF_RESKEY_config=/older.cnf", "OCF_RESKEY_datadir=/old", "OCF_RESKEY_port=3307",
-			      "OCF_RESKEY_max_lag=5s", NULL};
-	const char *env[] = {"OCF_RESKEY_config=/new.cnf", "OCF_RESKEY_datadir=/new", "OCF_RESKEY_max_lag=7s", NULL};
+	const char *kept[] = {"OCF_RESKEY_config=/old.cnf", "OCF_RESKEY_config=/older.cnf", "OCF_RESKEY_datadir=/old",
+			      "OCF_RESKEY_port=3307",	    "OCF_RESKEY_max_lag=5s",	    nullptr};
+	const char *env[] = {"OCF_RESKEY_config=/new.cnf", "OCF_RESKEY_datadir=/new", "OCF_RESKEY_max_lag=7s", nullptr};
 	struct config config;
 	struct error err;
 
@@ -287,7 +288,7 @@ TEST(where_no_server_starts_with_them_all_is_as_before_but_the_data_directory)
 	assert_int_equal(config.port, 3307);
 	assert_int_equal(config.max_lag_ms, 7000);
 	config_clear(&config);
-	assert_int_equal(config_load_over((char *const *)env, (char *const *)kept, NULL, &config, &err), 0);
+	assert_int_equal(config_load_over((char *const *)env, (char *const *)kept, nullptr, &config, &err), 0);
 	assert_false(config.overruled);
 	assert_string_equal(config.config, "/new.cnf");
 	config_clear(&config);
@@ -299,26 +300,26 @@ TEST(values_that_are_taken_and_cannot_be_meant_are_told)
 		const char *given, *told;
 	} rows[] = {
 	    {"OCF_RESKEY_binlog_keep=7", "write 7d"},
-	    {"OCF_RESKEY_binlog_keep=0", NULL},
-	    {"OCF_RESKEY_binlog_keep=7s", NULL},
-	    {"OCF_RESKEY_binlog_keep=604800", NULL},
+	    {"OCF_RESKEY_binlog_keep=0", nullptr},
+	    {"OCF_RESKEY_binlog_keep=7s", nullptr},
+	    {"OCF_RESKEY_binlog_keep=604800", nullptr},
 	    {"OCF_RESKEY_backups_kept_for=30", "30 s is less than a day"},
 	    {"OCF_RESKEY_backups_kept_for=6M", "360 s is less than a day"},
 	    {"OCF_RESKEY_backups_kept_for=6ms", "less than a day"},
-	    {"OCF_RESKEY_backups_kept_for=24h", NULL},
-	    {"OCF_RESKEY_backups_kept_for=0", NULL},
+	    {"OCF_RESKEY_backups_kept_for=24h", nullptr},
+	    {"OCF_RESKEY_backups_kept_for=0", nullptr},
 	    {"OCF_RESKEY_backup_max_age=48", "write 48h"},
-	    {"OCF_RESKEY_backup_max_age=2h", NULL},
-	    {"OCF_RESKEY_max_lag=7", NULL},
+	    {"OCF_RESKEY_backup_max_age=2h", nullptr},
+	    {"OCF_RESKEY_max_lag=7", nullptr},
 	    {"OCF_RESKEY_replication_address=db1:3306", "without the port"},
 	    {"OCF_RESKEY_replication_address=[fd00::7]", "without the port and brackets"},
-	    {"OCF_RESKEY_replication_address=fd00::7", NULL},
-	    {"OCF_RESKEY_replication_address=db1.example.com", NULL},
+	    {"OCF_RESKEY_replication_address=fd00::7", nullptr},
+	    {"OCF_RESKEY_replication_address=db1.example.com", nullptr},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-		const char *env[] = {rows[i].given, NULL};
+	for (size_t i = 0; i < countof(rows); i++) {
+		const char *env[] = {rows[i].given, nullptr};
 		struct config config = loaded(env);
-		assert_int_equal(config.doubt != NULL, rows[i].told != NULL);
+		assert_int_equal(config.doubt != nullptr, rows[i].told != nullptr);
 		assert_true(!rows[i].told || strstr(config.doubt, rows[i].told));
 		config_clear(&config);
 	}
@@ -326,8 +327,9 @@ TEST(values_that_are_taken_and_cannot_be_meant_are_told)
 
 TEST(a_clone_needs_notifications_and_has_default_credentials)
 {
-	const char *silent[] = {"OCF_RESKEY_CRM_meta_on_node=a", "OCF_RESKEY_CRM_meta_clone_max=3", "OCF_RESKEY_credentials=/c", NULL};
-	const char *bare[] = {"OCF_RESKEY_CRM_meta_on_node=a", "OCF_RESKEY_CRM_meta_clone_max=3", "OCF_RESKEY_CRM_meta_notify=true", NULL};
+	const char *silent[] = {"OCF_RESKEY_CRM_meta_on_node=a", "OCF_RESKEY_CRM_meta_clone_max=3", "OCF_RESKEY_credentials=/c", nullptr};
+	const char *bare[] = {"OCF_RESKEY_CRM_meta_on_node=a", "OCF_RESKEY_CRM_meta_clone_max=3", "OCF_RESKEY_CRM_meta_notify=true",
+			      nullptr};
 	struct config config;
 	struct error err;
 
@@ -350,15 +352,15 @@ TEST(the_name_of_a_resource_or_a_node_is_no_path)
 /* What crm_resource 2.1.5 and 3.0 give: the clone's name where the clone was named. */
 TEST(an_action_by_hand_is_one_of_the_primitive_on_a_node_that_is_yet_to_be_asked_for)
 {
-	const char *env[] = {"OCF_RESOURCE_INSTANCE=db-clone", "OCF_RESKEY_CRM_meta_id=db", "OCF_RESKEY_CRM_meta_clone=0",
-			     "OCF_RESKEY_CRM_meta_notify=true", "OCF_RESKEY_CRM_meta_timeout=20000", NULL};
+	const char *env[] = {"OCF_RESOURCE_INSTANCE=db-clone",	"OCF_RESKEY_CRM_meta_id=db",	     "OCF_RESKEY_CRM_meta_clone=0",
+			     "OCF_RESKEY_CRM_meta_notify=true", "OCF_RESKEY_CRM_meta_timeout=20000", nullptr};
 	struct config config = loaded(env);
 
 	assert_string_equal(config.instance.resource, "db");
 	assert_true(config.instance.by_hand);
 	assert_false(config.instance.clustered);
 	config_clear(&config);
-	const char *ours[] = {USUAL, NULL};
+	const char *ours[] = {USUAL, nullptr};
 	config = loaded(ours);
 	assert_false(config.instance.by_hand);
 	config_clear(&config);
@@ -367,7 +369,7 @@ TEST(an_action_by_hand_is_one_of_the_primitive_on_a_node_that_is_yet_to_be_asked
 TEST(a_node_without_corosync_is_no_voter)
 {
 	const char *env[] = {"OCF_RESKEY_CRM_meta_on_node=far", "OCF_RESKEY_CRM_meta_on_node_uuid=far", "OCF_RESKEY_CRM_meta_clone_max=3",
-			     "OCF_RESKEY_CRM_meta_notify=true", NULL};
+			     "OCF_RESKEY_CRM_meta_notify=true", nullptr};
 	struct config config = loaded(env);
 
 	assert_true(config.instance.remote);
@@ -383,7 +385,7 @@ TEST(k_and_the_sets_that_a_promotion_needs_overlap)
 	    {1, 0, 1, 0, 1, 1}, {2, 1, 1, 1, 1, 1}, {3, 1, 2, 1, 2, 2}, {4, 2, 3, 1, 3, 3}, {5, 2, 3, 1, 4, 3}, {7, 3, 4, 1, 6, 4},
 	};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct config config = {.durability = DURABILITY_MAJORITY, .instance = {.clone_max = rows[i].n}};
 
 		assert_int_equal(config_acknowledgers(&config, rows[i].n, false), rows[i].k);
@@ -410,11 +412,11 @@ TEST(every_parameter_is_described_and_its_default_is_valid)
 	for (size_t i = 0; i < param_count; i++) {
 		const struct param *param = &param_table[i];
 		_cleanup_free_ char *assignment = str_printf("OCF_RESKEY_%s=%s", param->name, param->fallback);
-		const char *env[] = {assignment, NULL};
+		const char *env[] = {assignment, nullptr};
 		struct config config = loaded(env);
 
 		assert_false(str_empty(param->shortdesc) || str_empty(param->longdesc));
-		assert_true((param->type == PARAM_CHOICE) == (param->choices != NULL));
+		assert_true((param->type == PARAM_CHOICE) == (param->choices != nullptr));
 		config_clear(&config);
 		for (size_t j = 0; j < i; j++)
 			assert_string_not_equal(param->name, param_table[j].name);
@@ -446,5 +448,5 @@ int main(void)
 	    cmocka_unit_test(every_parameter_is_described_and_its_default_is_valid),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

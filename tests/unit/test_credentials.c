@@ -87,7 +87,7 @@ TEST(a_value_that_the_servers_programs_read_otherwise_is_read_as_ever_and_in_dou
 	    {"a\\#b", "a\\#b", true},
 	    {"voil\xc3\xa0", "voil\xc3\xa0", true},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *text = str_printf("[replication]\nuser=repl\npassword=%s\r\n", rows[i].typed);
 		struct credentials c = parsed(text);
 		struct error err = {0};
@@ -134,5 +134,5 @@ int main(void)
 	    cmocka_unit_test(sections_are_found_as_editors_and_people_write_them),
 	    cmocka_unit_test(new_passwords_leave_all_else_as_it_was),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -72,9 +72,8 @@ static void make(const char *name)
 }
 
 /* In the client library's place: the node's own server says where its logs are, node2's what a copy would lose, and no other is there. */
-static void no_close(struct sql *sql)
+static void no_close(struct sql *)
 {
-	(void)sql;
 }
 
 static bool node3_asked;
@@ -82,10 +81,9 @@ static enum sql_outcome open_outcome = SQL_UNREACHABLE;
 static const char *lost;
 static enum sql_outcome run_outcome = SQL_OK;
 
-static enum sql_outcome no_open(const struct sql_target *target, uint64_t deadline_ms, struct sql **ret, struct error *err)
+static enum sql_outcome no_open(const struct sql_target *target, uint64_t, struct sql **ret, struct error *err)
 {
 	node3_asked = node3_asked || str_equal(target->host, "node3");
-	(void)deadline_ms;
 	if (str_equal(target->host, "node2")) {
 		*ret = (struct sql *)dir;
 		return SQL_OK;
@@ -96,12 +94,9 @@ static enum sql_outcome no_open(const struct sql_target *target, uint64_t deadli
 	return open_outcome;
 }
 
-static enum sql_outcome logs_query(struct sql *sql, const char *statement, uint64_t deadline_ms, struct sql_rows *ret, struct error *err)
+static enum sql_outcome logs_query(struct sql *, const char *statement, uint64_t, struct sql_rows *ret, struct error *)
 {
-	bool asks_lost = strstr(statement, "AS lost") != NULL;
-	(void)sql;
-	(void)deadline_ms;
-	(void)err;
+	bool asks_lost = strstr(statement, "AS lost") != nullptr;
 	if (str_equal(statement, "XA RECOVER") || strstr(statement, "AS suspect")) {
 		*ret = (struct sql_rows){0};
 		return SQL_OK;
@@ -109,39 +104,32 @@ static enum sql_outcome logs_query(struct sql *sql, const char *statement, uint6
 	*ret = (struct sql_rows){.columns = 2, .rows = 1, .names = mem_alloc(2 * sizeof(char *)), .values = mem_alloc(2 * sizeof(char *))};
 	ret->names[0] = str_dup(asks_lost ? "lost" : "list");
 	ret->names[1] = str_dup("relay_list");
-	ret->values[0] = !asks_lost ? in_dir("logs/bin.index") : lost ? str_dup(lost) : NULL;
+	ret->values[0] = !asks_lost ? in_dir("logs/bin.index") : lost ? str_dup(lost) : nullptr;
 	ret->values[1] = in_dir("data/relay-bin.index");
 	return SQL_OK;
 }
 
-static enum sql_outcome no_run(struct sql *sql, const char *statement, uint64_t deadline_ms, struct error *err)
+static enum sql_outcome no_run(struct sql *, const char *, uint64_t, struct error *)
 {
-	(void)sql;
-	(void)statement;
-	(void)deadline_ms;
-	(void)err;
 	return run_outcome;
 }
 
-static char *quote(struct sql *sql, const char *text)
+static char *quote(struct sql *, const char *text)
 {
-	(void)sql;
 	return str_printf("'%s'", text);
 }
 
-static unsigned int no_number(const struct sql *sql)
+static unsigned int no_number(const struct sql *)
 {
-	(void)sql;
 	return 0;
 }
 
-static const char *info(const struct sql *sql)
+static const char *info(const struct sql *)
 {
-	(void)sql;
 	return "8.4.0";
 }
 
-const struct sql_module *sql_module_load(struct error *err)
+const struct sql_module *sql_module_load(struct error *)
 {
 	static const struct sql_module module = {.open = no_open,
 						 .close = no_close,
@@ -152,7 +140,6 @@ const struct sql_module *sql_module_load(struct error *err)
 						 .quote = quote,
 						 .server_info = info};
 
-	(void)err;
 	return &module;
 }
 
@@ -172,16 +159,15 @@ int unlinkat(int directory, const char *name, int flags)
 	return errno ? -1 : (int)syscall(SYS_unlinkat, directory, name, flags);
 }
 
-static int setup(void **state)
+static int setup(void **)
 {
 	static const char *const directories[] = {"data", "logs", "run", "state"};
 	const struct passwd *self = getpwuid(geteuid());
 
-	(void)state;
 	snprintf(dir, sizeof(dir), "/tmp/systole-datadir-XXXXXX");
 	if (!mkdtemp(dir) || !self)
 		return -1;
-	for (size_t i = 0; i < ARRAY_LENGTH(directories); i++)
+	for (size_t i = 0; i < countof(directories); i++)
 		make(directories[i]);
 	_cleanup_free_ char *server = str_printf("#!/bin/sh\n"
 						 "case \"$*\" in\n"
@@ -200,7 +186,7 @@ static int setup(void **state)
 	ctx = (struct context){.run_dir = in_dir("run"),
 			       .state_dir = in_dir("state"),
 			       .deadline_ms = clock_now_ms() + 60000};
-	lost = NULL;
+	lost = nullptr;
 	/* Connected to a server without CLONE. */
 	struct error err;
 	const struct server_version version = {GTID_FLAVOUR_MYSQL, 8, 0, 20};
@@ -219,12 +205,11 @@ static int setup(void **state)
 	return sql_load(&err);
 }
 
-static int teardown(void **state)
+static int teardown(void **)
 {
 	struct error err;
 
-	(void)state;
-	immovable = NULL;
+	immovable = nullptr;
 	plain_file_system = false;
 	run_outcome = SQL_OK;
 	context_close(&ctx);
@@ -330,8 +315,8 @@ TEST(what_only_this_node_has_is_set_aside_however_old_and_though_it_was_never_ap
 	put_transaction("logs/bin.000001");
 	assert_int_equal(provision(&ctx, &facts, "node2", &err), 0);
 	assert_false(is_there("data/relay-bin.000002"));
-	assert_int_equal(glob(kept, 0, NULL, &found), 0);
-	assert_int_equal(glob(oldest, GLOB_APPEND, NULL, &found), 0);
+	assert_int_equal(glob(kept, 0, nullptr, &found), 0);
+	assert_int_equal(glob(oldest, GLOB_APPEND, nullptr, &found), 0);
 	globfree(&found);
 	gtid_set_free(facts.server.executed);
 	gtid_set_free(facts.server.received);
@@ -357,7 +342,7 @@ TEST(data_is_kept_for_good_when_its_binary_logs_no_longer_have_what_only_it_has)
 	_cleanup_free_ char *list = str_printf("%s/logs/bin.000001\n", dir);
 
 	ctx.dialect = dialect_for(&mariadb);
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct error err = {0};
 		struct peer_facts primary = {.name = (char *)"node2", .address = (char *)"node2", .asked = TRI_YES};
 		struct facts facts = {.peers = &primary, .peer_count = 1};
@@ -414,7 +399,7 @@ TEST(what_a_copy_has_replaced_is_forgotten_only_when_it_is_removed)
 	clock_pause_ms(1000);
 	assert_true(is_there("state/aside"));
 	assert_int_equal(detached_kill(&ctx, ctx.dropping_marker, &err), 0);
-	immovable = NULL;
+	immovable = nullptr;
 	str_set(&ctx.worker_log, "/nowhere/worker.log");
 	assert_int_equal(asides_drop(&ctx, &err), -1);
 	assert_true(is_there("state/aside"));
@@ -426,9 +411,8 @@ TEST(what_a_copy_has_replaced_is_forgotten_only_when_it_is_removed)
 	assert_false(is_there("data/.systole-set-aside"));
 }
 
-static int removes_for_long(void *data)
+static int removes_for_long(void *)
 {
-	(void)data;
 	clock_pause_ms(20000);
 	return 0;
 }
@@ -440,7 +424,7 @@ TEST(what_is_set_aside_is_not_taken_by_a_removal_that_is_under_way)
 	const struct facts facts = {.copy_placed = TRI_NO};
 	const struct verdict verdict = {.step = STEP_SET_ASIDE};
 
-	assert_int_equal(proc_detach(ctx.dropping_marker, ctx.config.log, removes_for_long, NULL, &err), 0);
+	assert_int_equal(proc_detach(ctx.dropping_marker, ctx.config.log, removes_for_long, nullptr, &err), 0);
 	assert_int_equal(proc_marker_read(ctx.dropping_marker, &remover, &err), 0);
 	assert_int_not_equal(proc_state(&remover), PROC_DEAD);
 	put("data/ibdata1", "mine", 0600);
@@ -476,7 +460,7 @@ TEST(certificates_and_persisted_values_of_a_node_outlive_its_data)
 	struct error err = {0};
 	const struct facts facts = {0};
 	const struct verdict aside = {.step = STEP_SET_ASIDE};
-	_cleanup_free_ char *certificate = in_dir("data/server-cert.pem"), *text = NULL;
+	_cleanup_free_ char *certificate = in_dir("data/server-cert.pem"), *text = nullptr;
 
 	_cleanup_free_ char *by_hand = in_dir("data/.systole-damaged/old");
 	assert_int_equal(dir_make(by_hand, 0700, geteuid(), getegid(), &err), 0);
@@ -491,7 +475,7 @@ TEST(certificates_and_persisted_values_of_a_node_outlive_its_data)
 		assert_int_equal(server_initialise(&ctx, &err), 0);
 		put("data/server-cert.pem", "made by the initialisation", 0600);
 		own_files_return(&ctx);
-		str_set(&text, NULL);
+		str_set(&text, nullptr);
 		assert_int_equal(file_read(certificate, 100, &text, &err), 0);
 		assert_string_equal(text, "mine");
 		assert_int_equal(is_there("data/mysqld-auto.cnf"), !managed);
@@ -516,7 +500,7 @@ static char *clone_refusal(const char *executed)
 	int rc = provision(&ctx, &facts, "node2", &err);
 	gtid_set_free(facts.server.executed);
 	gtid_set_free(primary.position);
-	return rc ? str_dup(err.sentence) : NULL;
+	return rc ? str_dup(err.sentence) : nullptr;
 }
 
 #define SOME "8f94c1a3-0b0e-11ef-9a5c-0242ac120002:1-7"
@@ -530,7 +514,7 @@ TEST(data_is_not_given_up_for_a_copy_that_would_lose_tables)
 	assert_non_null(refusal);
 	assert_non_null(strstr(refusal, "app.m (MyISAM) would be copied empty"));
 	assert_true(is_there("data/ibdata1"));
-	lost = NULL;
+	lost = nullptr;
 	assert_null(clone_refusal(SOME));
 	assert_false(is_there("data/ibdata1"));
 }
@@ -542,7 +526,7 @@ TEST(a_copy_without_tables_that_the_donor_does_not_show_does_not_count)
 	struct error err = {0};
 	struct facts facts = {.copies_failed = 2};
 	const struct verdict judge = {.step = STEP_COPY_POSITION};
-	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = NULL;
+	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = nullptr;
 
 	make("data/.systole-set-aside");
 	put("data/.systole-set-aside/old.MYD", "row", 0600);
@@ -575,7 +559,7 @@ TEST(an_interrupted_clone_counts_once_and_is_left_to_the_worker)
 	struct error err = {0};
 	struct facts facts = {.copies_failed = 1};
 	const struct verdict judge = {.step = STEP_COPY_POSITION};
-	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = NULL;
+	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = nullptr;
 
 	make("data/.systole-set-aside");
 	put("data/.systole-set-aside/ibdata1.#clone", "", 0600);
@@ -598,7 +582,7 @@ TEST(a_clone_that_the_server_has_undone_counts_as_a_failure)
 	struct error err = {0};
 	_cleanup_gtid_ struct gtid_set *nothing = gtid_set_parse(GTID_FLAVOUR_MYSQL, "");
 	struct facts facts = {.copies_failed = 1, .server = {.executed = nothing, .user_data = TRI_NO}};
-	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = NULL;
+	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = nullptr;
 
 	put("data/.systole-filling", FILLING_CLONED, 0600);
 	assert_int_equal(apply(&ctx, &facts, &(struct verdict){.step = STEP_COPY_POSITION}, &err), 0);
@@ -610,7 +594,7 @@ TEST(a_clone_that_the_server_has_undone_counts_as_a_failure)
 TEST(a_clone_is_checked_also_if_the_data_directory_is_a_link)
 {
 	struct error err = {0};
-	_cleanup_free_ char *link = in_dir("link"), *tables = NULL;
+	_cleanup_free_ char *link = in_dir("link"), *tables = nullptr;
 	const struct context linked = {.config.datadir = link};
 
 	assert_int_equal(symlink("data", link), 0);
@@ -630,7 +614,7 @@ TEST(a_node_that_has_diverged_is_no_donor)
 	    {.name = (char *)"node2", .address = (char *)"node2", .role = ROLE_PRIMARY, .asked = TRI_YES},
 	    {.name = (char *)"node3", .address = (char *)"node3", .role = ROLE_REPLICA, .data = TRI_YES},
 	};
-	struct facts facts = {.peers = peers, .peer_count = ARRAY_LENGTH(peers)};
+	struct facts facts = {.peers = peers, .peer_count = countof(peers)};
 
 	facts.server.executed = gtid_set_parse(GTID_FLAVOUR_MYSQL, "");
 	facts.server.has_source = TRI_NO;
@@ -650,7 +634,7 @@ TEST(a_copy_that_no_server_can_use_has_failed_and_is_not_kept)
 	struct error err = {0};
 	struct facts facts = {.copies_failed = 3, .copy_placed = TRI_YES, .filling = TRI_YES};
 	const struct verdict verdict = {.step = STEP_SET_ASIDE};
-	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *text = NULL;
+	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *text = nullptr;
 
 	put("data/.systole-filling", "placed\n", 0600);
 	put("data/ibdata1.torn", "", 0600);
@@ -737,7 +721,7 @@ TEST(released_commits_are_stored_when_the_record_says_alone_already)
 
 static void assert_text(const char *name, const char *wanted)
 {
-	_cleanup_free_ char *path = in_dir(name), *text = NULL;
+	_cleanup_free_ char *path = in_dir(name), *text = nullptr;
 	struct error err = {0};
 
 	assert_int_equal(file_read(path, 1000, &text, &err), 0);
@@ -847,7 +831,7 @@ TEST(what_an_earlier_version_left_of_an_initialisation_is_set_aside_and_a_backup
 	make("data/mysql");
 	assert_int_equal(seen_empty(), TRI_YES);
 	assert_int_equal(server_initialise(&ctx, &err), 0);
-	assert_int_equal(glob(kept, 0, NULL, &found), 0);
+	assert_int_equal(glob(kept, 0, nullptr, &found), 0);
 	globfree(&found);
 	assert_false(is_there("data/half") || is_there("data/.systole-initialising"));
 	assert_true(is_there("data/ibdata1"));
@@ -886,7 +870,7 @@ TEST(data_of_which_one_entry_cannot_be_moved_stays_in_use)
 	make("data/mysql");
 	put("data/ibdata1", "whole", 0600);
 	immovable = "mysql";
-	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, NULL, &err), -1);
+	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, nullptr, &err), -1);
 	assert_text("data/ibdata1", "whole");
 	assert_false(is_there("data/.systole-filling"));
 	/* Half a copy is still one. */
@@ -894,7 +878,7 @@ TEST(data_of_which_one_entry_cannot_be_moved_stays_in_use)
 	assert_int_equal(half_give_up(&ctx, &err), -1);
 	assert_text("data/.systole-filling", "half\n");
 	/* ZFS before 2.2. */
-	immovable = NULL;
+	immovable = nullptr;
 	plain_file_system = true;
 	assert_int_equal(half_give_up(&ctx, &err), 0);
 	assert_false(is_there("data/ibdata1") || is_there("data/.systole-filling") || is_there("data/.systole-unfinished"));
@@ -910,7 +894,7 @@ static pid_t serve(const char *option)
 	pid_t pid = fork();
 	if (pid == 0) {
 		if (chdir(ctx.config.datadir) == 0)
-			execl(ctx.config.binary, ctx.config.binary, "--serve", option, NULL);
+			execl(ctx.config.binary, ctx.config.binary, "--serve", option, nullptr);
 		_exit(127);
 	}
 	/* It ends when the program runs: until then it looks like this one. */
@@ -931,7 +915,7 @@ static pid_t serve(const char *option)
 static void end(pid_t pid)
 {
 	assert_int_equal(kill(pid, SIGKILL), 0);
-	assert_int_equal(waitpid(pid, NULL, 0), pid);
+	assert_int_equal(waitpid(pid, nullptr, 0), pid);
 }
 
 TEST(a_server_whose_marker_is_lost_is_ours_and_that_of_somebody_else_is_not_touched)
@@ -948,7 +932,7 @@ TEST(a_server_whose_marker_is_lost_is_ours_and_that_of_somebody_else_is_not_touc
 	assert_int_equal(context_find_server(&ctx, &err), 0);
 	assert_int_equal(ctx.server.pid, 0);
 	assert_non_null(ctx.stranger);
-	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, NULL, &err), -1);
+	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, nullptr, &err), -1);
 	assert_non_null(strstr(err.sentence, "is using"));
 	assert_text("data/ibdata1", "in use");
 	end(other);
@@ -1046,7 +1030,7 @@ TEST(a_running_servers_index_is_found_though_its_variable_shows_another_extensio
 {
 	_cleanup_free_ char *shown = in_dir("logs/list.index"), *real = in_dir("logs/list.idx");
 
-	assert_int_equal(note_set(&ctx, NOTE_BINLOG_LIST, real, NULL), 0);
+	assert_int_equal(note_set(&ctx, NOTE_BINLOG_LIST, real, nullptr), 0);
 	_cleanup_free_ char *corrected = log_index_running(&ctx, shown, NOTE_BINLOG_LIST);
 	assert_string_equal(corrected, real);
 	put("logs/list.index", "", 0600);
@@ -1073,19 +1057,19 @@ TEST(markers_that_cannot_be_read_are_not_taken_for_equal)
 
 TEST(a_lasting_note_that_cannot_be_written_is_logged)
 {
-	_cleanup_free_ char *log = in_dir("said"), *said = NULL;
+	_cleanup_free_ char *log = in_dir("said"), *said = nullptr;
 	int status = 0;
 
 	assert_int_equal(mkdir(ctx.escaped_file, 0700), 0);
 	pid_t pid = fork();
 	if (pid == 0) {
-		log_open("db", "test", "none", NULL);
+		log_open("db", "test", "none", nullptr);
 		log_append_to(log);
-		_exit(store_write_durably(&ctx, ctx.escaped_file, "", NULL) == 0);
+		_exit(store_write_durably(&ctx, ctx.escaped_file, "", nullptr) == 0);
 	}
 	assert_int_equal(waitpid(pid, &status, 0), pid);
 	assert_int_equal(status, 0);
-	assert_int_equal(file_read(log, 4096, &said, NULL), 0);
+	assert_int_equal(file_read(log, 4096, &said, nullptr), 0);
 	assert_non_null(strstr(said, ctx.escaped_file));
 }
 
@@ -1135,5 +1119,5 @@ int main(void)
 	};
 
 	root_pretend();
-	return cmocka_run_group_tests_name("datadir", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("datadir", tests, nullptr, nullptr);
 }

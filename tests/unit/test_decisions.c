@@ -5,7 +5,7 @@
 #include "core/facts/record.h"
 #include "unit.h"
 
-static char names[3][4] = {"db1", "db2", "db3"}, *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", NULL};
+static char names[3][4] = {"db1", "db2", "db3"}, *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", nullptr};
 static struct node_view nodes[3];
 static struct database database;
 static struct overview overview;
@@ -45,7 +45,7 @@ static void assert_refused(const char *name, enum tri clean, const char *why)
 TEST(what_a_destroyed_primary_took_alone_can_be_given_up)
 {
 	begin(ALONE);
-	assert_refused("db1", TRI_YES, NULL);
+	assert_refused("db1", TRI_YES, nullptr);
 	struct record next = record_given_up(database_record(&database));
 	_cleanup_free_ char *text = record_format(&next);
 	assert_string_equal(text, "5.3:majority:3:db1");
@@ -76,14 +76,14 @@ TEST(nothing_is_given_up_that_may_come_back)
 	assert_refused("db1", TRI_NO, "is up and has its data");
 	/* A new disk. */
 	nodes[0].published.data = TRI_NO;
-	assert_refused("db1", TRI_NO, NULL);
+	assert_refused("db1", TRI_NO, nullptr);
 	nodes[0].published.worker = TRI_YES;
 	assert_refused("db1", TRI_NO, "has not reported");
 	/* Removed from the cluster. */
 	begin(ALONE);
 	database.nodes = &nodes[1];
 	database.count = 2;
-	assert_refused("db1", TRI_UNKNOWN, NULL);
+	assert_refused("db1", TRI_UNKNOWN, nullptr);
 }
 
 TEST(nothing_is_given_up_without_need)
@@ -103,7 +103,7 @@ TEST(nothing_is_given_up_when_nobody_could_go_on)
 {
 	static const struct peer_facts others[] = {
 	    {.role = ROLE_REPLICA, .data = TRI_NO}, {.role = ROLE_RECOVERING, .data = TRI_YES}, {.role = ROLE_LEAF, .data = TRI_YES}, {0}};
-	for (size_t i = 0; i < ARRAY_LENGTH(others); i++) {
+	for (size_t i = 0; i < countof(others); i++) {
 		begin(ALONE);
 		database.record = record(ALONE);
 		nodes[1].published = nodes[2].published = others[i];
@@ -136,7 +136,7 @@ static void assert_not_rebuilt(size_t node, const char *why)
 TEST(a_diverged_node_is_filled_again_when_the_others_have_everything)
 {
 	begin_diverged();
-	assert_not_rebuilt(2, NULL);
+	assert_not_rebuilt(2, nullptr);
 	assert_not_rebuilt(1, "db2 has found nothing wrong with its data");
 	assert_not_rebuilt(0, "db1 is the primary");
 	nodes[1].online = false;
@@ -158,7 +158,7 @@ TEST(a_node_has_diverged_as_soon_as_it_says_so_in_any_way)
 	assert_not_rebuilt(2, "nothing wrong");
 	nodes[2].trouble = (char *)"diverged: has 0-3-50 which the primary db1 lacks";
 	nodes[2].trouble_id = REASON_ERRANT_TRANSACTIONS;
-	assert_not_rebuilt(2, NULL);
+	assert_not_rebuilt(2, nullptr);
 }
 
 TEST(a_node_is_not_filled_again_from_nobody)
@@ -193,5 +193,5 @@ int main(void)
 	    cmocka_unit_test(a_node_is_not_filled_again_from_nobody),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

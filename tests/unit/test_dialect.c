@@ -88,11 +88,11 @@ TEST(every_server_is_spoken_to_in_its_own_words)
 	assert_statement("8.4.5", STATEMENT_SEMISYNC_SOURCE_ON, "SET GLOBAL rpl_semi_sync_source_enabled = ON");
 	assert_statement("8.0.30", STATEMENT_RESET_BINLOG, "RESET MASTER");
 	assert_statement("8.4.5", STATEMENT_RESET_BINLOG, "RESET BINARY LOGS AND GTIDS");
-	assert_statement("10.11.6-MariaDB", STATEMENT_SEMISYNC_COUNT, NULL);
-	assert_statement("10.11.6-MariaDB", STATEMENT_CLONE, NULL);
-	assert_statement("5.7.44", STATEMENT_CLONE, NULL);
+	assert_statement("10.11.6-MariaDB", STATEMENT_SEMISYNC_COUNT, nullptr);
+	assert_statement("10.11.6-MariaDB", STATEMENT_CLONE, nullptr);
+	assert_statement("5.7.44", STATEMENT_CLONE, nullptr);
 	/* It would be set before every change of the source. */
-	assert_statement("9.7.0", STATEMENT_SET_POSITION, NULL);
+	assert_statement("9.7.0", STATEMENT_SET_POSITION, nullptr);
 	assert_statement("9.7.0", STATEMENT_SET_BINLOG_STATE, "SET GLOBAL gtid_purged = {set}");
 	assert_non_null(strstr(dialect_statement(of("5.7.44"), STATEMENT_DATA_SIZE), "information_schema.innodb_sys_tablespaces"));
 	assert_non_null(strstr(dialect_statement(of("8.0.11"), STATEMENT_DATA_SIZE), "information_schema.innodb_tablespaces"));
@@ -112,15 +112,15 @@ TEST(every_session_begins_with_all_that_its_statements_rely_on)
 					   "lock_wait_timeout = ", "wait_timeout = ", "sql_select_limit", "sql_big_selects",
 					   "_isolation = ",	   "_read_only = 0"};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {
+	for (size_t i = 0; i < countof(servers); i++) {
 		const char *text = dialect_statement(of(servers[i]), STATEMENT_SESSION);
 
-		for (size_t n = 0; n < ARRAY_LENGTH(both); n++)
+		for (size_t n = 0; n < countof(both); n++)
 			if (!strstr(text, both[n]))
 				fail_msg("%s lacks %s: %s", servers[i], both[n], text);
 		assert_non_null(strstr(text, strstr(servers[i], "MariaDB") ? "max_statement_time = 0" : "max_execution_time = 0"));
 		/* MySQL 8.0 has removed the old words. */
-		assert_true((strstr(text, "tx_") == NULL) ==
+		assert_true((strstr(text, "tx_") == nullptr) ==
 			    (*servers[i] == '8' || *servers[i] == '9' || strncmp(servers[i], "11.8", 4) == 0));
 	}
 }
@@ -128,11 +128,11 @@ TEST(every_session_begins_with_all_that_its_statements_rely_on)
 /* Without it error 2061 ends the receiver, when the source does not remember the account and there is no TLS. */
 TEST(a_replica_of_mysql_8_asks_for_the_key_that_its_account_needs)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {
+	for (size_t i = 0; i < countof(servers); i++) {
 		bool needed = !strstr(servers[i], "MariaDB") && strcmp(servers[i], "8") > 0;
 		const char *text = dialect_statement(of(servers[i]), STATEMENT_SET_SOURCE);
 
-		if (needed != (strstr(text, "_PUBLIC_KEY = 1") != NULL))
+		if (needed != (strstr(text, "_PUBLIC_KEY = 1") != nullptr))
 			fail_msg("%s: %s", servers[i], text);
 	}
 }
@@ -140,8 +140,8 @@ TEST(a_replica_of_mysql_8_asks_for_the_key_that_its_account_needs)
 /* xtrabackup reads the files with this account, and locks the instance. */
 TEST(the_administration_account_of_mysql_may_make_backups)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {
-		bool found = strstr(servers[i], "MariaDB") != NULL;
+	for (size_t i = 0; i < countof(servers); i++) {
+		bool found = strstr(servers[i], "MariaDB") != nullptr;
 
 		for (const char *const *grant = dialect_administration_grants(of(servers[i])); *grant; grant++)
 			found = found || strstr(*grant, "BACKUP_ADMIN");
@@ -152,8 +152,8 @@ TEST(the_administration_account_of_mysql_may_make_backups)
 
 TEST(writes_are_closed_for_everybody_and_opened_in_one_statement)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {
-		bool mariadb = strstr(servers[i], "MariaDB") != NULL;
+	for (size_t i = 0; i < countof(servers); i++) {
+		bool mariadb = strstr(servers[i], "MariaDB") != nullptr;
 
 		assert_statement(servers[i], STATEMENT_CLOSE_WRITES,
 				 mariadb ? "SET GLOBAL read_only = ON" : "SET GLOBAL super_read_only = ON");
@@ -164,20 +164,20 @@ TEST(writes_are_closed_for_everybody_and_opened_in_one_statement)
 /* With either of the two the server wants its applier stopped. */
 TEST(a_receiver_that_is_set_alone_keeps_position_and_delay)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {
+	for (size_t i = 0; i < countof(servers); i++) {
 		const struct dialect *d = of(servers[i]);
 		const char *text = dialect_statement(d, STATEMENT_SET_RECEIVER);
 
-		assert_true((text == NULL) == (dialect_statement(d, STATEMENT_START_RECEIVER) == NULL));
-		assert_true(text == NULL || strstr(servers[i], "MariaDB") == NULL);
-		assert_true(text == NULL || (strstr(text, "AUTO_POSITION") == NULL && strstr(text, "DELAY") == NULL));
+		assert_true((text == nullptr) == (dialect_statement(d, STATEMENT_START_RECEIVER) == nullptr));
+		assert_true(text == nullptr || strstr(servers[i], "MariaDB") == nullptr);
+		assert_true(text == nullptr || (strstr(text, "AUTO_POSITION") == nullptr && strstr(text, "DELAY") == nullptr));
 	}
 	assert_non_null(dialect_statement(of("9.7.0"), STATEMENT_SET_RECEIVER));
 }
 
 TEST(every_server_has_every_statement_that_a_decision_may_need)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {
+	for (size_t i = 0; i < countof(servers); i++) {
 		const struct dialect *d = of(servers[i]);
 		static const enum statement needed[] = {
 		    STATEMENT_OBSERVE,
@@ -232,15 +232,15 @@ TEST(every_server_has_every_statement_that_a_decision_may_need)
 		    d->applier_error,	 d->source_host,     d->source_port,	d->received,	   d->lag,
 		    d->auto_position,	 d->source_user,     d->expiry};
 
-		for (size_t s = 0; s < ARRAY_LENGTH(needed); s++) {
+		for (size_t s = 0; s < countof(needed); s++) {
 			if (!dialect_statement(d, needed[s]))
 				fail_msg("%s lacks statement %d", servers[i], needed[s]);
 		}
-		for (size_t c = 0; c < ARRAY_LENGTH(columns); c++)
+		for (size_t c = 0; c < countof(columns); c++)
 			assert_non_null(columns[c]);
 		/* k is either told to the server or one. */
-		assert_true(d->waits_for_one == (dialect_statement(d, STATEMENT_SEMISYNC_COUNT) == NULL));
-		assert_true(d->has_clone == (dialect_statement(d, STATEMENT_CLONE) != NULL));
+		assert_true(d->waits_for_one == (dialect_statement(d, STATEMENT_SEMISYNC_COUNT) == nullptr));
+		assert_true(d->has_clone == (dialect_statement(d, STATEMENT_CLONE) != nullptr));
 	}
 }
 
@@ -260,7 +260,7 @@ static char *rendered(const char *text, const struct statement_arg *args, size_t
 TEST(arguments_are_quoted_unless_they_are_raw_and_none_may_be_missing)
 {
 	static const struct statement_arg args[] = {{"user", "o'b{host}"}, {"port", "3306"}, {"tls", "0"}};
-	_cleanup_free_ char *text = rendered("X {user} P {port:raw}, {tls:raw}{user}", args, 3), *plain = rendered("SHOW", NULL, 0);
+	_cleanup_free_ char *text = rendered("X {user} P {port:raw}, {tls:raw}{user}", args, 3), *plain = rendered("SHOW", nullptr, 0);
 
 	assert_string_equal(text, "X '~o'b{host}' P 3306, 0'~o'b{host}'");
 	assert_string_equal(plain, "SHOW");
@@ -283,20 +283,20 @@ TEST(every_statement_can_be_rendered)
 	    {"columns", "c"}, {"values", "v"},  {"client", ""},
 	};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {
+	for (size_t i = 0; i < countof(servers); i++) {
 		const struct dialect *d = of(servers[i]);
 		const char *const *lists[] = {dialect_administration_grants(d), dialect_replication_grants(d)};
 
 		for (int s = 0; s < STATEMENT_COUNT; s++) {
 			const char *text = dialect_statement(d, (enum statement)s);
-			_cleanup_free_ char *whole = text ? rendered(text, args, ARRAY_LENGTH(args)) : NULL;
+			_cleanup_free_ char *whole = text ? rendered(text, args, countof(args)) : nullptr;
 
 			if (text && (!whole || strpbrk(whole, "{}")))
 				fail_msg("%s: %s", servers[i], text);
 		}
 		for (size_t l = 0; l < 2; l++) {
 			for (const char *const *g = lists[l]; *g; g++) {
-				_cleanup_free_ char *whole = rendered(*g, args, ARRAY_LENGTH(args));
+				_cleanup_free_ char *whole = rendered(*g, args, countof(args));
 
 				assert_non_null(whole);
 				/* Least privileges: nobody gets everything, and nobody may hand on what he has. */
@@ -309,7 +309,7 @@ TEST(every_statement_can_be_rendered)
 
 TEST(the_server_ends_each_query_and_none_walks_the_buffer_pool)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++)
+	for (size_t i = 0; i < countof(servers); i++)
 		for (int s = 0; s < STATEMENT_COUNT; s++) {
 			const char *text = dialect_statement(of(servers[i]), (enum statement)s);
 			if (!text)
@@ -341,5 +341,5 @@ int main(void)
 	    cmocka_unit_test(every_statement_can_be_rendered),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -197,7 +197,7 @@ int main(void)
 	root_pretend();
 	if (!mkdtemp(dir))
 		return 1;
-	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 	rmdir(dir);
 	return failed;
 }

@@ -18,9 +18,9 @@ static struct context ctx;
 static bool is_stalled(const char *line)
 {
 	_cleanup_(facts_clear) struct facts facts = {0};
-	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MARIADB, &facts, NULL), 0);
+	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MARIADB, &facts, nullptr), 0);
 	facts.server.flavour = GTID_FLAVOUR_MARIADB;
-	assert_int_equal(note_set(&ctx, NOTE_PROBED, "0-1-40", NULL), 0);
+	assert_int_equal(note_set(&ctx, NOTE_PROBED, "0-1-40", nullptr), 0);
 	return progress_observe(&ctx, &facts).step != STEP_NONE;
 }
 
@@ -60,7 +60,7 @@ int main(void)
 		return 1;
 	ctx.run_dir = str_dup(dir);
 	context_name_files(&ctx);
-	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 	note_remove(&ctx, NOTE_DISTANCE);
 	note_remove(&ctx, NOTE_PROBED);
 	store_close(&ctx);

@@ -30,15 +30,15 @@ TEST(a_demotion_releases_nobody_who_waits_for_an_acknowledgement)
 
 	counters_reset();
 	world(GTID_FLAVOUR_MYSQL, 3, DURABILITY_MAJORITY);
-	dials_each(dials, ARRAY_LENGTH(dials), judge_demote);
+	dials_each(dials, countof(dials), judge_demote);
 	world(GTID_FLAVOUR_MARIADB, 1, DURABILITY_MAJORITY);
-	dials_each(dials, ARRAY_LENGTH(dials), judge_demote);
+	dials_each(dials, countof(dials), judge_demote);
 	/* MySQL: closed to clients, but not to administrators. */
 	world(GTID_FLAVOUR_MYSQL, 3, DURABILITY_MAJORITY);
 	facts.server.state = SERVER_UP;
 	facts.server.writable = TRI_NO;
 	facts.server.agent_writable = TRI_YES;
-	dials_each(dials + 2, ARRAY_LENGTH(dials) - 2, judge_demote);
+	dials_each(dials + 2, countof(dials) - 2, judge_demote);
 	assert_int_equal(steps[STEP_SEMISYNC_SOURCE_OFF], 0);
 	counters_say("demotions", STEP_KILL_SESSIONS);
 }
@@ -73,7 +73,7 @@ static void primary_each(void (*what)(void))
 	};
 	static char uuid[] = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
 
-	for (size_t i = 0; i < ARRAY_LENGTH(primaries); i++) {
+	for (size_t i = 0; i < countof(primaries); i++) {
 		peers[0].role = primaries[i].role;
 		peers[0].epoch = primaries[i].epoch;
 		peers[0].asked = primaries[i].asked;
@@ -101,7 +101,7 @@ static void follower_turn(void)
 	};
 
 	facts.server.state = SERVER_UP;
-	dials_each(dials, ARRAY_LENGTH(dials), judge_follow);
+	dials_each(dials, countof(dials), judge_follow);
 }
 
 /* A copy in each of its states, and what can be wrong with a replica that a copy mends. */
@@ -129,16 +129,16 @@ static void copies_turn(void)
 	};
 	static char purged[] = "error 1236: required binlog files have been purged", diverged[] = "error 1062: Duplicate entry",
 		    torn[] = "error 1594: Relay log read failure", other[] = "error 1021: Disk full";
-	static char *const appliers[] = {NULL, diverged, torn, other};
+	static char *const appliers[] = {nullptr, diverged, torn, other};
 	struct facts base = facts;
 
-	for (size_t i = 0; i < 2 * ARRAY_LENGTH(appliers); i++) {
+	for (size_t i = 0; i < 2 * countof(appliers); i++) {
 		facts = base;
 		facts.server.executed = positions[flavour][SAME];
 		facts.server.received = positions[flavour][i % 2 ? MORE : LESS];
 		facts.server.has_source = TRI_YES;
 		facts.server.applier_error = appliers[i / 2];
-		facts.server.receiver_error = i % 2 ? purged : NULL;
+		facts.server.receiver_error = i % 2 ? purged : nullptr;
 		facts.server.state = SERVER_UP;
 		facts.server.writable = TRI_NO;
 		facts.server.replica_on = TRI_YES;
@@ -147,9 +147,9 @@ static void copies_turn(void)
 		facts.local_role = ROLE_REPLICA;
 		facts.sysvars_set = facts.peers_known = facts.published = facts.diverged_twice = TRI_YES;
 		struct facts case_base = facts;
-		dials_each_three(dials, ARRAY_LENGTH(dials), &case_base, judge_monitor);
-		dials_each_three(dials, ARRAY_LENGTH(dials), &case_base, judge_start);
-		dials_each_three(dials + 1, ARRAY_LENGTH(dials) - 1, &case_base, judge_follow);
+		dials_each_three(dials, countof(dials), &case_base, judge_monitor);
+		dials_each_three(dials, countof(dials), &case_base, judge_start);
+		dials_each_three(dials + 1, countof(dials) - 1, &case_base, judge_follow);
 	}
 	facts = base;
 }
@@ -171,20 +171,20 @@ static void follower_flags_turn(void)
 	};
 
 	facts.server.has_source = TRI_NO;
-	facts.server.received = NULL;
+	facts.server.received = nullptr;
 	facts.server.user_data = TRI_NO;
 	facts.filling = TRI_NO;
 	facts.diverged_twice = TRI_YES;
 	facts.server.waiting_known = TRI_YES;
-	dials_each(dials, ARRAY_LENGTH(dials), judge_start);
-	dials_each(dials, ARRAY_LENGTH(dials), judge_monitor);
+	dials_each(dials, countof(dials), judge_start);
+	dials_each(dials, countof(dials), judge_monitor);
 	facts.server.agent_writable = TRI_YES;
-	dials_each(dials + 1, ARRAY_LENGTH(dials) - 1, judge_start);
-	dials_each(dials + 1, ARRAY_LENGTH(dials) - 1, judge_monitor);
+	dials_each(dials + 1, countof(dials) - 1, judge_start);
+	dials_each(dials + 1, countof(dials) - 1, judge_monitor);
 	facts.server.agent_writable = TRI_UNKNOWN;
 	facts.sysvars_set = facts.published = TRI_YES;
 	facts.server.source_on = TRI_NO;
-	dials_each(dials, ARRAY_LENGTH(dials) - 4, judge_follow);
+	dials_each(dials, countof(dials) - 4, judge_follow);
 }
 
 TEST(data_is_given_away_only_for_a_known_primarys_and_never_somebodys_schemas)
@@ -207,7 +207,7 @@ TEST(data_is_given_away_only_for_a_known_primarys_and_never_somebodys_schemas)
 			facts.local_role = ROLE_REPLICA;
 			facts.server.writable = TRI_NO;
 			facts.promised = EPOCH;
-			for (size_t i = 0; i < ARRAY_LENGTH(others); i++) {
+			for (size_t i = 0; i < countof(others); i++) {
 				view_show(&peers[1], &others[i]);
 				primary_each(follower_turn);
 			}
@@ -252,7 +252,7 @@ static void site_turn(void)
 		peers[0].role = epoch < EPOCH - 1 ? ROLE_REPLICA : ROLE_PRIMARY;
 		peers[0].epoch = epoch;
 		struct facts base = facts;
-		dials_each_three(dials, ARRAY_LENGTH(dials), &base, judge_follow);
+		dials_each_three(dials, countof(dials), &base, judge_follow);
 		facts = base;
 	}
 }
@@ -316,10 +316,10 @@ static void starter_turn(void)
 	facts.worker = TRI_NO;
 	facts.detached = TRI_NO;
 	facts.peers_known = TRI_YES;
-	dials_each(dials + 7, ARRAY_LENGTH(dials) - 7, judge_start);
+	dials_each(dials + 7, countof(dials) - 7, judge_start);
 	facts.local_role = ROLE_REPLICA;
 	facts.server.writable = TRI_NO;
-	dials_each(dials + 7, ARRAY_LENGTH(dials) - 7, judge_start);
+	dials_each(dials + 7, countof(dials) - 7, judge_start);
 }
 
 TEST(a_server_is_launched_only_where_nothing_runs_and_initialised_only_where_nothing_is)
@@ -349,7 +349,7 @@ TEST(a_stop_succeeds_only_where_nothing_runs_and_shuts_nothing_down_while_commit
 
 	counters_reset();
 	world(GTID_FLAVOUR_MYSQL, 3, DURABILITY_MAJORITY);
-	dials_each(dials, ARRAY_LENGTH(dials), judge_stop);
+	dials_each(dials, countof(dials), judge_stop);
 	success = steps[STEP_DONE];
 	assert_true(success > 0);
 	counters_say("stops", STEP_SHUTDOWN);
@@ -376,7 +376,7 @@ static void monitor_turn(void)
 	facts.sessions_left = 0;
 	dials_each(dials, 4, judge_monitor);
 	facts.server.state = SERVER_UP;
-	dials_each(dials + 1, ARRAY_LENGTH(dials) - 1, judge_monitor);
+	dials_each(dials + 1, countof(dials) - 1, judge_monitor);
 }
 
 TEST(a_monitor_changes_no_role_and_says_promoted_only_of_a_writable_primary)
@@ -424,10 +424,10 @@ TEST(binary_logs_expire_only_where_nobody_needs_them_or_beyond_the_limits)
 	static const enum role roles[] = {ROLE_UNKNOWN, ROLE_RECOVERING, ROLE_REPLICA, ROLE_PRIMARY};
 
 	counters_reset();
-	for (size_t i = 0; i < 2 * ARRAY_LENGTH(roles); i++) {
+	for (size_t i = 0; i < 2 * countof(roles); i++) {
 		world(GTID_FLAVOUR_MYSQL, 3, DURABILITY_ASYNC);
 		config.instance.interval_ms = 5000;
-		config.binlog_keep_ms = i < ARRAY_LENGTH(roles) ? 60000 : 0;
+		config.binlog_keep_ms = i < countof(roles) ? 60000 : 0;
 		config.binlog_keep_size = 1000;
 		facts.server.state = SERVER_UP;
 		facts.server.writable = TRI_YES;
@@ -436,10 +436,10 @@ TEST(binary_logs_expire_only_where_nobody_needs_them_or_beyond_the_limits)
 		facts.server.receiver = facts.server.applier = THREAD_RUNNING;
 		facts.primary_epoch = facts.promised = EPOCH;
 		peers[0].role = ROLE_REPLICA;
-		peers[1].role = roles[i % ARRAY_LENGTH(roles)];
-		dials_each(dials, ARRAY_LENGTH(dials), judge_monitor);
+		peers[1].role = roles[i % countof(roles)];
+		dials_each(dials, countof(dials), judge_monitor);
 		facts.server.writable = TRI_NO;
-		dials_each(dials, ARRAY_LENGTH(dials), judge_monitor);
+		dials_each(dials, countof(dials), judge_monitor);
 	}
 	counters_say("monitors", STEP_HOLD_BINLOGS);
 	counters_say("monitors", STEP_EXPIRE_BINLOGS);
@@ -459,7 +459,7 @@ static void round_turn(void)
 	    TRI(patience_over),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), judge_round);
+	dials_each(dials, countof(dials), judge_round);
 }
 
 static void round_flags_turn(void)
@@ -471,10 +471,10 @@ static void round_flags_turn(void)
 	};
 
 	facts.server.executed = positions[flavour][SAME];
-	facts.server.received = NULL;
+	facts.server.received = nullptr;
 	facts.server.has_source = TRI_NO;
 	facts.server.receiver = facts.server.applier = THREAD_STOPPED;
-	dials_each(dials, ARRAY_LENGTH(dials), judge_round);
+	dials_each(dials, countof(dials), judge_round);
 }
 
 static void round_worker_turn(void)
@@ -483,7 +483,7 @@ static void round_worker_turn(void)
 	    STATE(server.state), DIAL(server.executed, POSITION, NOT_KNOWN, EMPTY, SAME), TRI(worker), TRI(filling), TRI(peers_known),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), judge_round);
+	dials_each(dials, countof(dials), judge_round);
 }
 
 TEST(a_round_reports_only_what_is_known_after_it_has_promised_and_stopped_receiving)
@@ -525,7 +525,7 @@ int main(void)
 	int failed;
 
 	positions_make();
-	failed = cmocka_run_group_tests(tests, NULL, NULL);
+	failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 	positions_free();
 	return failed;
 }

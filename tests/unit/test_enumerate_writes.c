@@ -15,8 +15,8 @@ static const enum durability durabilities[] = {DURABILITY_MAJORITY, DURABILITY_A
 /* Every world of these sizes. */
 static void worlds_each(const uint64_t *sizes, size_t size_count, void (*what)(void))
 {
-	for (size_t f = 0; f < ARRAY_LENGTH(flavours); f++) {
-		for (size_t d = 0; d < ARRAY_LENGTH(durabilities); d++) {
+	for (size_t f = 0; f < countof(flavours); f++) {
+		for (size_t d = 0; d < countof(durabilities); d++) {
 			for (size_t s = 0; s < size_count; s++) {
 				world(flavours[f], sizes[s], durabilities[d]);
 				what();
@@ -37,7 +37,7 @@ static void election_turn(void)
 	};
 
 	facts.server.user_data = TRI_NO;
-	dials_each(dials, ARRAY_LENGTH(dials), judge_promote);
+	dials_each(dials, countof(dials), judge_promote);
 }
 
 static void election_record_turn(void)
@@ -50,7 +50,7 @@ static void election_record_turn(void)
 	    TRI(marked),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), judge_promote);
+	dials_each(dials, countof(dials), judge_promote);
 }
 
 /* What bears on an election, in full. */
@@ -69,7 +69,7 @@ static void election_turn_of_many(void)
 	    DIAL(record, RECORD, BEFORE, BIGGER, SMALLER),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), judge_promote);
+	dials_each(dials, countof(dials), judge_promote);
 }
 
 /* What the turn of three has shown to be independent of the others' reports is left out. */
@@ -84,8 +84,8 @@ TEST(writes_open_only_with_enough_reports_of_this_very_election_all_of_them_cont
 	static const uint64_t few[] = {1, 2, 3}, many[] = {4, 5};
 
 	counters_reset();
-	worlds_each(few, ARRAY_LENGTH(few), elections);
-	worlds_each(many, ARRAY_LENGTH(many), elections_of_many);
+	worlds_each(few, countof(few), elections);
+	worlds_each(many, countof(many), elections_of_many);
 	counters_say("elections", STEP_OPEN_WRITES);
 }
 
@@ -122,12 +122,12 @@ static void reach_turn(void)
 	    TRI(server.data_epoch_known),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), reach_turn_of_one);
+	dials_each(dials, countof(dials), reach_turn_of_one);
 }
 
 TEST(nothing_that_was_reported_is_passed_over_but_what_is_known_to_be_a_tail)
 {
-	for (size_t f = 0; f < ARRAY_LENGTH(flavours); f++) {
+	for (size_t f = 0; f < countof(flavours); f++) {
 		world(flavours[f], 3, DURABILITY_MAJORITY);
 		candidate_make();
 		views_each(reports, report_count, 2, false, reach_turn);
@@ -188,24 +188,24 @@ static void candidates(void)
 
 	candidate_make();
 	base = facts;
-	dials_each_three(candidate_dials, ARRAY_LENGTH(candidate_dials), &base, judge_promote);
+	dials_each_three(candidate_dials, countof(candidate_dials), &base, judge_promote);
 	if (config.instance.clone_max < 2 || config.durability == DURABILITY_ASYNC)
 		return;
 	/* It shed what others have beyond it. */
 	candidate_make();
 	peers_show(&tail);
 	base = facts;
-	dials_each_three(candidate_dials, ARRAY_LENGTH(candidate_dials), &base, judge_promote);
+	dials_each_three(candidate_dials, countof(candidate_dials), &base, judge_promote);
 	/* It took writes alone, and the mark was not acknowledged: before and after that is stored everywhere. */
 	candidate_make();
 	facts.marked = TRI_NO;
 	facts.record = records[BEFORE_ALONE];
 	peers_show(&alone);
 	base = facts;
-	dials_each_three(candidate_dials, ARRAY_LENGTH(candidate_dials), &base, judge_promote);
+	dials_each_three(candidate_dials, countof(candidate_dials), &base, judge_promote);
 	base.record = records[REOPENED];
 	peers_show(&confirms);
-	dials_each_three(candidate_dials, ARRAY_LENGTH(candidate_dials), &base, judge_promote);
+	dials_each_three(candidate_dials, countof(candidate_dials), &base, judge_promote);
 }
 
 TEST(writes_open_only_on_a_server_that_is_closed_drained_alone_and_waits_for_its_acknowledgers)
@@ -227,10 +227,10 @@ TEST(writes_open_only_on_a_server_that_is_closed_drained_alone_and_waits_for_its
 	};
 
 	counters_reset();
-	worlds_each(sizes, ARRAY_LENGTH(sizes), candidates);
+	worlds_each(sizes, countof(sizes), candidates);
 	world(GTID_FLAVOUR_MYSQL, 3, DURABILITY_MAJORITY);
 	candidate_make();
-	dials_each(all, ARRAY_LENGTH(all), judge_promote);
+	dials_each(all, countof(all), judge_promote);
 	counters_say("candidates", STEP_OPEN_WRITES);
 	counters_say("candidates", STEP_MARK);
 	counters_say("candidates", STEP_RECORD);
@@ -275,9 +275,9 @@ TEST(no_single_unknown_fact_lets_writes_open)
 	};
 
 	world(GTID_FLAVOUR_MYSQL, 3, DURABILITY_MAJORITY);
-	unknowns_each(unknowns, ARRAY_LENGTH(unknowns) - 1, candidate_make, PROMOTE, STEP_OPEN_WRITES);
+	unknowns_each(unknowns, countof(unknowns) - 1, candidate_make, PROMOTE, STEP_OPEN_WRITES);
 	world(GTID_FLAVOUR_MYSQL, 2, DURABILITY_ADAPTIVE);
-	unknowns_each(unknowns, ARRAY_LENGTH(unknowns), candidate_make, PROMOTE, STEP_OPEN_WRITES);
+	unknowns_each(unknowns, countof(unknowns), candidate_make, PROMOTE, STEP_OPEN_WRITES);
 }
 
 /* --- Alone --- */
@@ -319,13 +319,13 @@ static void alone_turn(void)
 	    DIAL(server.foreign, NUMBER, 0, 1),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), judge_monitor);
+	dials_each(dials, countof(dials), judge_monitor);
 }
 
 static void alones(void)
 {
 	primary_make();
-	views_each(confirmers, ARRAY_LENGTH(confirmers), facts.peer_count, true, alone_turn);
+	views_each(confirmers, countof(confirmers), facts.peer_count, true, alone_turn);
 }
 
 static void alone_turn_of_many(void)
@@ -336,13 +336,13 @@ static void alone_turn_of_many(void)
 	    DIAL(quorum, ENUM, TRI_UNKNOWN, TRI_YES),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), judge_monitor);
+	dials_each(dials, countof(dials), judge_monitor);
 }
 
 static void alones_of_many(void)
 {
 	primary_make();
-	views_each(confirmers, ARRAY_LENGTH(confirmers), facts.peer_count, false, alone_turn_of_many);
+	views_each(confirmers, countof(confirmers), facts.peer_count, false, alone_turn_of_many);
 }
 
 static const struct dial primary_dials[] = {
@@ -383,18 +383,18 @@ static void primaries(void)
 
 	primary_make();
 	base = facts;
-	dials_each_three(primary_dials, ARRAY_LENGTH(primary_dials), &base, judge_monitor);
+	dials_each_three(primary_dials, countof(primary_dials), &base, judge_monitor);
 	/* They are back. */
 	peers_show(&follows);
 	base.server.clients = 4;
 	base.marked = TRI_YES;
-	dials_each_three(primary_dials, ARRAY_LENGTH(primary_dials), &base, judge_monitor);
+	dials_each_three(primary_dials, countof(primary_dials), &base, judge_monitor);
 	/* There were more voters. */
 	peers_show(&followed);
 	facts = base;
 	facts.server.wait_count = law_acknowledgers();
 	base = facts;
-	dials_each_three(primary_dials, ARRAY_LENGTH(primary_dials), &base, judge_monitor);
+	dials_each_three(primary_dials, countof(primary_dials), &base, judge_monitor);
 }
 
 static unsigned long confirmations;
@@ -422,14 +422,14 @@ static void confirmed_turn(void)
 	    TRI(peers_known),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), confirmed_turn_of_one);
+	dials_each(dials, countof(dials), confirmed_turn_of_one);
 }
 
 TEST(a_record_is_confirmed_by_a_majority_that_has_stored_it_and_promised_nothing_higher)
 {
 	for (uint64_t nodes = 1; nodes <= 4; nodes++) {
 		world(GTID_FLAVOUR_MYSQL, nodes, DURABILITY_ADAPTIVE);
-		views_each(confirmers, ARRAY_LENGTH(confirmers), facts.peer_count, false, confirmed_turn);
+		views_each(confirmers, countof(confirmers), facts.peer_count, false, confirmed_turn);
 	}
 	assert_true(confirmations > 0);
 }
@@ -439,10 +439,10 @@ TEST(commits_are_released_only_once_a_majority_has_stored_that_their_primary_is_
 	static const uint64_t few[] = {1, 2, 3}, many[] = {4, 5}, sizes[] = {0, 1, 2, 3, 5};
 
 	counters_reset();
-	worlds_each(few, ARRAY_LENGTH(few), alones);
-	worlds_each(many, ARRAY_LENGTH(many), alones_of_many);
+	worlds_each(few, countof(few), alones);
+	worlds_each(many, countof(many), alones_of_many);
 	counters_say("primaries with others", STEP_RELEASE_COMMITS);
-	worlds_each(sizes, ARRAY_LENGTH(sizes), primaries);
+	worlds_each(sizes, countof(sizes), primaries);
 	counters_say("primaries", STEP_RELEASE_COMMITS);
 	counters_say("primaries", STEP_RECORD);
 	counters_say("primaries", STEP_MARK);
@@ -498,9 +498,9 @@ TEST(no_single_unknown_fact_releases_commits)
 
 	for (uint64_t nodes = 2; nodes <= 3; nodes++) {
 		world(GTID_FLAVOUR_MYSQL, nodes, DURABILITY_ADAPTIVE);
-		unknowns_each(of_primary, ARRAY_LENGTH(of_primary), primary_make, MONITOR, STEP_RELEASE_COMMITS);
-		unknowns_each(of_candidate, ARRAY_LENGTH(of_candidate), lone_candidate_make, PROMOTE, STEP_RELEASE_COMMITS);
-		unknowns_each(of_candidate, ARRAY_LENGTH(of_candidate) - 1, alone_candidate_make, PROMOTE, STEP_OPEN_WRITES);
+		unknowns_each(of_primary, countof(of_primary), primary_make, MONITOR, STEP_RELEASE_COMMITS);
+		unknowns_each(of_candidate, countof(of_candidate), lone_candidate_make, PROMOTE, STEP_RELEASE_COMMITS);
+		unknowns_each(of_candidate, countof(of_candidate) - 1, alone_candidate_make, PROMOTE, STEP_OPEN_WRITES);
 	}
 }
 
@@ -515,7 +515,7 @@ static void shown_each(size_t count, void (*what)(void))
 		return;
 	}
 	for (int r = NO_RECORD; r < RECORDED_COUNT; r++) {
-		for (size_t i = 0; i < ARRAY_LENGTH(roles); i++) {
+		for (size_t i = 0; i < countof(roles); i++) {
 			peers[count - 1].record = records[r];
 			peers[count - 1].role = roles[i];
 			peers[count - 1].promised = EPOCH;
@@ -534,7 +534,7 @@ static void keep_turn(void)
 	    TRI(peers_known),
 	};
 
-	dials_each(dials, ARRAY_LENGTH(dials), judge_keep);
+	dials_each(dials, countof(dials), judge_keep);
 }
 
 TEST(a_node_keeps_the_newest_record_that_it_sees_and_never_goes_back)
@@ -564,7 +564,7 @@ int main(void)
 	int failed;
 
 	positions_make();
-	failed = cmocka_run_group_tests(tests, NULL, NULL);
+	failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 	positions_free();
 	return failed;
 }

@@ -6,7 +6,7 @@
 static void assert_gives(const char *text, const char *variable)
 {
 	_cleanup_(names_clear) struct names variables = {0};
-	assert_int_equal(environment_parse(text, &variables, NULL), 0);
+	assert_int_equal(environment_parse(text, &variables, nullptr), 0);
 	assert_int_equal(variables.count, 1);
 	assert_string_equal(variables.items[0], variable);
 }
@@ -21,7 +21,7 @@ TEST(each_spelling_gives_the_same_variable)
 					    "\tp = 'a#b' # note",
 					    "# x\n; y\np=old\np=a#b",
 					    "PATH=$PATH:/opt\nHOME=/root\np=a#b  "};
-	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++)
+	for (size_t i = 0; i < countof(texts); i++)
 		assert_gives(texts[i], "p=a#b");
 	assert_gives("p='$a \"b\"'", "p=$a \"b\"");
 	assert_gives("p= # none", "p=");
@@ -31,7 +31,7 @@ TEST(a_bad_line_is_named_and_not_quoted)
 {
 	static const char *const texts[] = {"\nsecret",	 "\np=\"secret", "\np=a secret", "\np=$secret", "\n[secret]",
 					    "\n=secret", "\nexport",	 "\r\nsecret",	 "\rsecret"};
-	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		_cleanup_(names_clear) struct names variables = {0};
 		struct error err = {0};
 		assert_int_equal(environment_parse(texts[i], &variables, &err), -1);
@@ -44,9 +44,9 @@ TEST(secrets_are_told_from_settings)
 	static const char *const secrets[] = {"VAULT_TOKEN=s.1", "RCLONE_CONFIG_PASS=x", "aws_secret_access_key=x",
 					      "https_proxy=http://a:b@proxy"};
 	static const char *const settings[] = {"RCLONE_BWLIMIT=10M", "https_proxy=http://proxy:3128", "no_proxy=keyserver"};
-	for (size_t i = 0; i < ARRAY_LENGTH(secrets); i++)
+	for (size_t i = 0; i < countof(secrets); i++)
 		assert_true(environment_is_secret(secrets[i]));
-	for (size_t i = 0; i < ARRAY_LENGTH(settings); i++)
+	for (size_t i = 0; i < countof(settings); i++)
 		assert_false(environment_is_secret(settings[i]));
 }
 
@@ -59,7 +59,7 @@ TEST(random_text_gives_assignments_or_a_message)
 		_cleanup_strbuf_ struct strbuf text = {0};
 		struct error err = {0};
 		for (int i = rand_r(&seed) % 9; i >= 0; i--)
-			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % countof(parts)]);
 		assert_true(environment_parse(text.text, &variables, &err) == 0 || str_starts(err.sentence, "line "));
 		for (size_t i = 0; i < variables.count; i++)
 			assert_true(strchr(variables.items[i] + 1, '=') && !strchr(variables.items[i], '\n') &&
@@ -75,5 +75,5 @@ int main(void)
 	    cmocka_unit_test(secrets_are_told_from_settings),
 	    cmocka_unit_test(random_text_gives_assignments_or_a_message),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -36,7 +36,7 @@ TEST(a_note_counts_unless_the_user_has_changed_the_event_since)
 	    {{EVENT_ENABLED, 1, 5, true, EVENT_ENABLED, 5}, EVENT_ENABLED, EVENT_UNKNOWN},
 	    {{EVENT_ENABLED, 1, 6, true, EVENT_ENABLED, 5}, EVENT_ENABLED, EVENT_ENABLED},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++)
+	for (size_t i = 0; i < countof(cases); i++)
 		if (event_resumed_status(&cases[i].event) != cases[i].resumed || event_status_to_note(&cases[i].event) != cases[i].to_note)
 			fail_msg("case %zu", i);
 }
@@ -79,5 +79,5 @@ int main(void)
 	    cmocka_unit_test(a_definer_stays_text),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

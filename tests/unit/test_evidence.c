@@ -28,7 +28,7 @@ TEST(old_data_is_kept_unless_the_cause_shows_that_the_replica_only_lacks_somethi
 	    {.receives = true, .kept = true}, /* the primary has transactions that it never logged */
 	    {.kept = false},		      /* the primary has purged its logs */
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct facts facts = {.gap = (char *)cases[i].gap, .generation = cases[i].spoilt ? GENERATION_SPOILT : 0};
 		facts.server.applier_error = (char *)cases[i].error;
 		facts.server.user_data = TRI_YES;
@@ -64,7 +64,7 @@ TEST(the_summary_of_an_error_has_the_table_and_no_values)
 	    {"error 1146: Error 'Table 'a.b' doesn't exist' on query. Default da", "error 1146: Table 'a.b' doesn't exist"},
 	    {"error 1950: out of order", "error 1950: out of order"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		_cleanup_free_ char *summary = divergence_error_summary(cases[i][0]);
 		assert_string_equal(summary, cases[i][1]);
 	}
@@ -72,10 +72,10 @@ TEST(the_summary_of_an_error_has_the_table_and_no_values)
 
 TEST(the_newest_rebuilds_stay_whatever_their_causes_contain)
 {
-	_cleanup_free_ char *list = NULL;
+	_cleanup_free_ char *list = nullptr;
 	for (unsigned int i = 0; i < EVIDENCE_ITEMS_MAX + 3; i++) {
 		_cleanup_free_ char *before = list, *cause = str_printf("cause %u|of\nlines", i);
-		list = evidence_rebuild_add(before, STAMP, i % 2 ? "node1" : NULL, cause);
+		list = evidence_rebuild_add(before, STAMP, i % 2 ? "node1" : nullptr, cause);
 	}
 	_cleanup_(rebuilds_clear) struct rebuilds rebuilds = evidence_rebuilds(list);
 	assert_int_equal(rebuilds.count, EVIDENCE_ITEMS_MAX);
@@ -109,5 +109,5 @@ int main(void)
 	    cmocka_unit_test(the_newest_rebuilds_stay_whatever_their_causes_contain),
 	    cmocka_unit_test(nobody_is_told_to_remove_a_path_that_systole_has_not_made),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -79,5 +79,5 @@ int main(void)
 	    cmocka_unit_test(what_is_no_such_line_is_refused_with_what_is_wanted),
 	    cmocka_unit_test(a_configuration_is_written_as_it_is_read),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -66,7 +66,7 @@ TEST(a_line_of_facts_comes_back_as_it_was)
 	assert_true(gtid_set_empty(facts.server.executed));
 	assert_int_equal(facts_find(&facts, "node2.example.com")->epoch, 4);
 	assert_null(facts_find(&facts, "node3"));
-	assert_null(facts_find(&facts, NULL));
+	assert_null(facts_find(&facts, nullptr));
 	facts_clear(&facts);
 }
 
@@ -136,10 +136,10 @@ TEST(received_and_executed_make_what_is_held_and_unknown_is_not_nothing)
 	assert_held("server.executed=0-1-7 server.received=0-1-9 server.has_source=yes", "0-1-9", TRI_NO);
 	assert_held("server.executed=0-1-9 server.received=0-1-7 server.has_source=yes", "0-1-9", TRI_YES);
 	assert_held("server.executed=0-1-9 server.received= server.has_source=yes", "0-1-9", TRI_YES);
-	assert_held("server.executed=0-1-7 server.has_source=yes", NULL, TRI_UNKNOWN);
-	assert_held("server.executed=0-1-7", NULL, TRI_UNKNOWN);
-	assert_held("server.received=0-1-7 server.has_source=yes", NULL, TRI_UNKNOWN);
-	assert_held("server.has_source=no", NULL, TRI_UNKNOWN);
+	assert_held("server.executed=0-1-7 server.has_source=yes", nullptr, TRI_UNKNOWN);
+	assert_held("server.executed=0-1-7", nullptr, TRI_UNKNOWN);
+	assert_held("server.received=0-1-7 server.has_source=yes", nullptr, TRI_UNKNOWN);
+	assert_held("server.has_source=no", nullptr, TRI_UNKNOWN);
 }
 
 TEST(a_peer_is_added_once)
@@ -160,7 +160,7 @@ TEST(a_role_that_is_none_is_unknown)
 	assert_int_equal(role_parse("primary"), ROLE_PRIMARY);
 	assert_int_equal(role_parse("master"), ROLE_UNKNOWN);
 	assert_int_equal(role_parse(""), ROLE_UNKNOWN);
-	assert_int_equal(role_parse(NULL), ROLE_UNKNOWN);
+	assert_int_equal(role_parse(nullptr), ROLE_UNKNOWN);
 	assert_string_equal(role_name(ROLE_RECOVERING), "recovering");
 	assert_string_equal(tri_name(TRI_NO), "no");
 }
@@ -185,7 +185,7 @@ TEST(read_only_is_understood_as_a_number_and_as_a_word)
 	assert_int_equal(tri_read_only("OFF"), TRI_NO);
 	assert_int_equal(tri_read_only("ON"), TRI_YES);
 	assert_int_equal(tri_read_only("NO_LOCK_NO_ADMIN"), TRI_YES);
-	assert_int_equal(tri_read_only(NULL), TRI_UNKNOWN);
+	assert_int_equal(tri_read_only(nullptr), TRI_UNKNOWN);
 }
 
 TEST(mysql_26_is_not_taken_for_mariadb)
@@ -214,5 +214,5 @@ int main(void)
 	    cmocka_unit_test(an_operator_can_choose_which_of_the_diverged_nodes_is_filled_first),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

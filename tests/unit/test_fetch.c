@@ -50,40 +50,35 @@ static char *in_dir(const char *name)
 
 /* --- What both nodes see --- */
 
-static int fake_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err)
+static int fake_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s@%s", dir, name, self);
-	(void)deadline_ms;
 	assert_int_equal(kind, ATTR_PRIVATE);
 	if (ends_lost && value && strstr(value, "state=") && !strstr(value, "state=ready")) {
 		ends_lost--;
 		return error_set(err, OCF_ERR_GENERIC, "the attribute manager did not answer in time");
 	}
 	/* A released agent ends with the reason of nothing. */
-	const char *position = value && elder && str_equal(self, "node2") ? strstr(value, " position=") : NULL;
+	const char *position = value && elder && str_equal(self, "node2") ? strstr(value, " position=") : nullptr;
 	_cleanup_free_ char *said = position ? str_printf("%.*s reason=", (int)(position - value), value) : str_dup(value);
 	return said ? file_write(path, said, 0600, err) : file_remove(path, err);
 }
 
-static int fake_attr_query(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err)
+static int fake_attr_query(const char *name, struct attr_values *ret_values, uint64_t, struct error *err)
 {
 	static const char *const nodes[] = {"node1", "node2"};
-	(void)deadline_ms;
-	*ret_values = (struct attr_values){.items = mem_alloc(ARRAY_LENGTH(nodes) * sizeof(struct attr_value))};
-	for (size_t i = 0; i < ARRAY_LENGTH(nodes); i++) {
+	*ret_values = (struct attr_values){.items = mem_alloc(countof(nodes) * sizeof(struct attr_value))};
+	for (size_t i = 0; i < countof(nodes); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s@%s", dir, name, nodes[i]);
-		char *value = NULL;
+		char *value = nullptr;
 		if (file_read(path, 4096, &value, err) == 0 && value)
 			ret_values->items[ret_values->count++] = (struct attr_value){.node = str_dup(nodes[i]), .value = value};
 	}
 	return 0;
 }
 
-static enum sql_outcome fake_connect(struct context *ctx, uint64_t deadline_ms, struct error *err)
+static enum sql_outcome fake_connect(struct context *, uint64_t, struct error *)
 {
-	(void)ctx;
-	(void)deadline_ms;
-	(void)err;
 	return SQL_OK;
 }
 
@@ -95,27 +90,18 @@ static enum sql_outcome fake_connect_peer(struct context *ctx, const struct peer
 	return fake_connect(ctx, deadline_ms, err);
 }
 
-static void fake_close(struct sql *sql)
+static void fake_close(struct sql *)
 {
-	(void)sql;
 }
 
-static enum sql_outcome fake_run(struct context *ctx, struct sql *sql, enum statement statement, struct error *err, ...)
+static enum sql_outcome fake_run(struct context *, struct sql *, enum statement, struct error *, ...)
 {
-	(void)ctx;
-	(void)sql;
-	(void)statement;
-	(void)err;
 	return SQL_OK;
 }
 
 /* The lock is free, whoever gave the order lives, and no stranger holds anything. */
-static enum sql_outcome fake_query(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret, struct error *err,
-				   ...)
+static enum sql_outcome fake_query(struct context *, struct sql *, enum statement statement, struct sql_rows *ret, struct error *, ...)
 {
-	(void)ctx;
-	(void)sql;
-	(void)err;
 	*ret = (struct sql_rows){0};
 	if (statement == STATEMENT_COPY_HOLDERS)
 		return SQL_OK;
@@ -129,11 +115,11 @@ static enum sql_outcome fake_query(struct context *ctx, struct sql *sql, enum st
 struct gtid_set *files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
 {
 	_cleanup_free_ char *data = in_dir("data");
-	char *const from[] = {(char *)(breaks ? "/bin/false" : "/bin/cat"), data, NULL};
+	char *const from[] = {(char *)(breaks ? "/bin/false" : "/bin/cat"), data, nullptr};
 	const struct proc_helper reader = {.argv = from, .input = -1};
 	assert_string_equal(ctx->config.instance.node, "node2");
 	assert_non_null(notes);
-	return proc_help_pipe(&reader, writer, clock_now_ms() + 20000, err) ? NULL : gtid_set_parse(GTID_FLAVOUR_MARIADB, POSITION);
+	return proc_help_pipe(&reader, writer, clock_now_ms() + 20000, err) ? nullptr : gtid_set_parse(GTID_FLAVOUR_MARIADB, POSITION);
 }
 
 /* --- The two nodes --- */
@@ -147,7 +133,7 @@ static struct context context_of(const char *node)
 	ctx.config.port = 3306;
 	ctx.credentials.replication.user = str_dup("systole_repl");
 	context_name_files(&ctx);
-	assert_int_equal(dir_make(ctx.run_dir, 0700, 0, 0, NULL) | dir_make(ctx.state_dir, 0700, 0, 0, NULL), 0);
+	assert_int_equal(dir_make(ctx.run_dir, 0700, 0, 0, nullptr) | dir_make(ctx.state_dir, 0700, 0, 0, nullptr), 0);
 	return ctx;
 }
 
@@ -170,7 +156,7 @@ static char *fetched(struct error *err)
 	const struct peer_facts donor = {.name = (char *)"node2"};
 	_cleanup_free_ char *got = in_dir("got");
 	int output = open(got, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600), status;
-	char *const to[] = {(char *)"/bin/cat", NULL};
+	char *const to[] = {(char *)"/bin/cat", nullptr};
 	const struct proc_helper writer = {.argv = to, .input = -1, .output = output};
 	pid_t pid = donor_start();
 	struct gtid_set *set = files_fetch(&ctx, &donor, &writer, err);
@@ -237,22 +223,20 @@ TEST(the_donor_repeats_how_the_copy_has_ended)
 	assert_true(str_equal(position, POSITION));
 }
 
-static int setup(void **state)
+static int setup(void **)
 {
 	static char bytes[BYTES];
-	(void)state;
 	snprintf(dir, sizeof(dir), "/tmp/systole-fetch-XXXXXX");
 	if (network_alone() || !mkdtemp(dir))
 		return -1;
 	_cleanup_free_ char *data = in_dir("data");
 	memset(bytes, 'x', sizeof(bytes) - 1);
-	return file_write(data, bytes, 0600, NULL);
+	return file_write(data, bytes, 0600, nullptr);
 }
 
-static int teardown(void **state)
+static int teardown(void **)
 {
 	struct error err;
-	(void)state;
 	return tree_remove("/tmp", strrchr(dir, '/') + 1, &err);
 }
 

@@ -33,13 +33,12 @@ static void put(const char *name, const char *bytes, size_t length)
 	close(fd);
 }
 
-static void written_text_is_read_back(void **state)
+static void written_text_is_read_back(void **)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error err = {0};
 	struct stat st;
 
-	(void)state;
 	assert_int_equal(file_write_durably(in_dir("a"), "one\n", 0640, &err), 0);
 	assert_int_equal(file_write(in_dir("a"), "two\n", 0640, &err), 0);
 	assert_int_equal(file_read(in_dir("a"), 100, &text, &err), 0);
@@ -50,22 +49,21 @@ static void written_text_is_read_back(void **state)
 	assert_int_equal(dir_is_empty(dir), PRESENCE_YES);
 }
 
-static void a_file_is_replaced_by_its_spare_again_and_again(void **state)
+static void a_file_is_replaced_by_its_spare_again_and_again(void **)
 {
 	static const char *const texts[] = {"short\n", "longer than before\n", "x\n"};
 	_cleanup_free_ char *path = str_dup(in_dir("a")), *spare = str_dup(in_dir("spare"));
 	struct stat before, after;
 
-	(void)state;
-	assert_int_equal(file_write(path, "the first text\n", 0600, NULL), 0);
-	assert_int_equal(file_write_by_spare(path, spare, "no spare\n", NULL), -1);
-	assert_int_equal(file_write(spare, "the first text\n", 0600, NULL), 0);
+	assert_int_equal(file_write(path, "the first text\n", 0600, nullptr), 0);
+	assert_int_equal(file_write_by_spare(path, spare, "no spare\n", nullptr), -1);
+	assert_int_equal(file_write(spare, "the first text\n", 0600, nullptr), 0);
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
-		_cleanup_free_ char *text = NULL;
+		_cleanup_free_ char *text = nullptr;
 
 		assert_int_equal(stat(spare, &before), 0);
-		assert_int_equal(file_write_by_spare(path, spare, texts[i], NULL), 0);
-		assert_int_equal(file_read(path, 100, &text, NULL), 0);
+		assert_int_equal(file_write_by_spare(path, spare, texts[i], nullptr), 0);
+		assert_int_equal(file_read(path, 100, &text, nullptr), 0);
 		assert_string_equal(text, texts[i]);
 		assert_int_equal(stat(path, &after), 0);
 		assert_int_equal(after.st_ino, before.st_ino);
@@ -73,11 +71,10 @@ static void a_file_is_replaced_by_its_spare_again_and_again(void **state)
 	assert_int_equal(unlink(path) | unlink(spare), 0);
 }
 
-static void nothing_is_left_when_the_target_cannot_be_replaced(void **state)
+static void nothing_is_left_when_the_target_cannot_be_replaced(void **)
 {
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(mkdir(in_dir("d"), 0755), 0);
 	assert_int_equal(file_write(in_dir("d"), "x", 0600, &err), -1);
 	assert_non_null(strstr(err.sentence, in_dir("d")));
@@ -86,12 +83,11 @@ static void nothing_is_left_when_the_target_cannot_be_replaced(void **state)
 	assert_int_equal(mkdir(dir, 0700), 0);
 }
 
-static void a_file_that_is_not_there_is_no_error(void **state)
+static void a_file_that_is_not_there_is_no_error(void **)
 {
 	char *text = dir;
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(file_read(in_dir("none"), 100, &text, &err), 0);
 	assert_null(text);
 	text = dir;
@@ -112,16 +108,15 @@ static void refused(const char *name, size_t max, const char *because)
 		fail_msg("'%s' does not say '%s'", err.sentence, because);
 }
 
-static void what_is_no_small_text_file_is_refused(void **state)
+static void what_is_no_small_text_file_is_refused(void **)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 
-	(void)state;
 	put("nul", "a\0b", 3);
 	refused("nul", 100, "NUL");
 	put("big", "12345", 5);
 	refused("big", 4, "5 bytes");
-	assert_int_equal(file_read(in_dir("big"), 5, &text, NULL), 0);
+	assert_int_equal(file_read(in_dir("big"), 5, &text, nullptr), 0);
 	assert_string_equal(text, "12345");
 	assert_int_equal(mkfifo(in_dir("fifo"), 0600), 0);
 	refused("fifo", 100, "not a regular file");
@@ -133,12 +128,11 @@ static void what_is_no_small_text_file_is_refused(void **state)
 	rmdir(in_dir("sub"));
 }
 
-static void a_secret_that_others_may_read_is_refused(void **state)
+static void a_secret_that_others_may_read_is_refused(void **)
 {
 	char *text = dir;
 	struct error err = {0};
 
-	(void)state;
 	put("secret", "pw", 2);
 	assert_int_equal(chmod(in_dir("secret"), 0640), 0);
 	assert_int_equal(file_read_secret(in_dir("secret"), 100, &text, &err), -1);
@@ -152,11 +146,11 @@ static void a_secret_that_others_may_read_is_refused(void **state)
 TEST(a_secret_that_only_root_may_read_is_read)
 {
 	needs_user_0();
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 
 	put("secret", "pw", 2);
 	assert_int_equal(chmod(in_dir("secret"), 0600), 0);
-	assert_int_equal(file_read_secret(in_dir("secret"), 100, &text, NULL), 0);
+	assert_int_equal(file_read_secret(in_dir("secret"), 100, &text, nullptr), 0);
 	assert_string_equal(text, "pw");
 	unlink(in_dir("secret"));
 }
@@ -165,7 +159,7 @@ TEST(a_secret_of_another_user_is_refused)
 {
 	needs_real_root();
 	struct error err = {0};
-	char *text = NULL;
+	char *text = nullptr;
 
 	put("secret", "pw", 2);
 	assert_int_equal(chmod(in_dir("secret"), 0600), 0);
@@ -175,13 +169,12 @@ TEST(a_secret_of_another_user_is_refused)
 	unlink(in_dir("secret"));
 }
 
-static void directories_are_made_where_they_are_missing(void **state)
+static void directories_are_made_where_they_are_missing(void **)
 {
 	_cleanup_free_ char *path = str_printf("%s/x/y", dir);
 	struct error err = {0};
 	struct stat st;
 
-	(void)state;
 	assert_int_equal(mkdir(in_dir("x"), 0711), 0);
 	assert_int_equal(dir_make(path, 0750, getuid(), getgid(), &err), 0);
 	assert_int_equal(dir_make(path, 0700, getuid(), getgid(), &err), 0);
@@ -198,9 +191,8 @@ static void directories_are_made_where_they_are_missing(void **state)
 	rmdir(in_dir("x"));
 }
 
-static void a_directory_that_cannot_be_seen_is_not_empty(void **state)
+static void a_directory_that_cannot_be_seen_is_not_empty(void **)
 {
-	(void)state;
 	assert_int_equal(dir_is_empty(in_dir("none")), PRESENCE_UNKNOWN);
 	assert_int_equal(dir_is_empty(dir), PRESENCE_YES);
 	put(".hidden", "", 0);
@@ -213,13 +205,12 @@ static void a_directory_that_cannot_be_seen_is_not_empty(void **state)
 	rmdir(in_dir("lost+found"));
 }
 
-static void a_link_to_nowhere_says_nothing(void **state)
+static void a_link_to_nowhere_says_nothing(void **)
 {
 	_cleanup_free_ char *link = str_dup(in_dir("link"));
 	uid_t uid;
 	gid_t gid;
 
-	(void)state;
 	assert_int_equal(path_exists(in_dir("none")), PRESENCE_NO);
 	assert_int_equal(path_exists(dir), PRESENCE_YES);
 	assert_int_equal(symlink("/nowhere/at/all", link), 0);
@@ -229,7 +220,7 @@ static void a_link_to_nowhere_says_nothing(void **state)
 	assert_int_equal(symlink(dir, link), 0);
 	assert_int_equal(path_same(link, dir), PRESENCE_YES);
 	assert_int_equal(path_same("/", dir), PRESENCE_NO);
-	assert_int_equal(path_owner(link, &uid, &gid, NULL), 0);
+	assert_int_equal(path_owner(link, &uid, &gid, nullptr), 0);
 	assert_int_equal(uid, geteuid());
 	assert_int_equal(unlink(link), 0);
 }
@@ -243,12 +234,11 @@ static int open_dir(const char *name)
 }
 
 /* The server's user owns the directory, and may put anything there at any time. */
-static void a_link_is_no_directory_to_work_in(void **state)
+static void a_link_is_no_directory_to_work_in(void **)
 {
 	struct error err = {0};
 	int parent, fd = -1;
 
-	(void)state;
 	assert_int_equal(mkdir(in_dir("data"), 0700), 0);
 	parent = open_dir("data");
 	assert_int_equal(symlinkat("/etc", parent, "copy"), 0);
@@ -284,12 +274,11 @@ TEST(another_users_directory_is_not_taken_for_our_own)
 	assert_int_equal(tree_remove(dir, "data", &err), 0);
 }
 
-static void entries_are_moved_and_nothing_is_replaced(void **state)
+static void entries_are_moved_and_nothing_is_replaced(void **)
 {
 	struct error err = {0};
 	int from, to;
 
-	(void)state;
 	assert_int_equal(mkdir(in_dir("from"), 0700), 0);
 	assert_int_equal(mkdir(in_dir("to"), 0700), 0);
 	from = open_dir("from");
@@ -313,14 +302,13 @@ static void entries_are_moved_and_nothing_is_replaced(void **state)
 }
 
 /* The list of binary logs is the server's user's to write: it may name any file, also by way of a directory that is a link. */
-static void only_a_plain_file_of_its_owner_is_opened_to_be_cut(void **state)
+static void only_a_plain_file_of_its_owner_is_opened_to_be_cut(void **)
 {
-	_cleanup_free_ char *path = str_dup(in_dir("binlog")), *other = str_dup(in_dir("other")), *text = NULL;
+	_cleanup_free_ char *path = str_dup(in_dir("binlog")), *other = str_dup(in_dir("other")), *text = nullptr;
 	struct file_map map = {0};
 	struct error err = {0};
 	int fd = -1;
 
-	(void)state;
 	put("binlog", "12345", 5);
 	assert_int_equal(file_open_of(path, geteuid() + 1, &fd, &err), -1);
 	assert_non_null(strstr(err.sentence, path));
@@ -348,12 +336,11 @@ static void only_a_plain_file_of_its_owner_is_opened_to_be_cut(void **state)
 }
 
 /* What was written an hour ahead of a clock that was set back since is not new for an hour. */
-static void a_clock_that_was_set_back_makes_no_file_new(void **state)
+static void a_clock_that_was_set_back_makes_no_file_new(void **)
 {
-	struct timespec times[2] = {{.tv_nsec = UTIME_OMIT}, {.tv_sec = time(NULL) + 3600}};
+	struct timespec times[2] = {{.tv_nsec = UTIME_OMIT}, {.tv_sec = time(nullptr) + 3600}};
 	uint64_t age_ms = 0;
 
-	(void)state;
 	put("ahead", "", 0);
 	assert_true(file_age_ms(in_dir("ahead"), &age_ms));
 	assert_true(age_ms <= 10000);
@@ -363,14 +350,13 @@ static void a_clock_that_was_set_back_makes_no_file_new(void **state)
 	assert_int_equal(unlink(in_dir("ahead")), 0);
 }
 
-static void an_account_that_does_not_exist_is_not_installed(void **state)
+static void an_account_that_does_not_exist_is_not_installed(void **)
 {
 	struct error err = {0};
 	uid_t uid = 1;
 	gid_t gid = 1;
 
-	(void)state;
-	assert_int_equal(account_ids("root", NULL, &uid, &gid, &err), 0);
+	assert_int_equal(account_ids("root", nullptr, &uid, &gid, &err), 0);
 	assert_int_equal(uid, 0);
 	assert_int_equal(account_ids("no-such-user", "", &uid, &gid, &err), -1);
 	assert_int_equal(err.code, OCF_ERR_INSTALLED);
@@ -379,23 +365,21 @@ static void an_account_that_does_not_exist_is_not_installed(void **state)
 	assert_non_null(strstr(err.sentence, "no-such-group"));
 }
 
-static void a_directory_on_which_a_disk_is_mounted_is_found(void **state)
+static void a_directory_on_which_a_disk_is_mounted_is_found(void **)
 {
-	(void)state;
 	_cleanup_free_ char *none = entry_mounted(dir), *some = entry_mounted("/");
 
 	assert_null(none);
 	assert_non_null(some); /* /proc, at least */
 }
 
-static void another_users_link_leads_only_to_that_users_directories(void **state)
+static void another_users_link_leads_only_to_that_users_directories(void **)
 {
 	_cleanup_free_ char *through = str_dup(in_dir("home/data/file")), *above = str_dup(in_dir("home/data"));
 	const uid_t user = 12345;
 	struct error err = {0};
 	int fd;
 
-	(void)state;
 	needs_real_root();
 	assert_int_equal(dir_make(in_dir("home"), 0700, user, user, &err), 0);
 	assert_int_equal(mkdir(in_dir("roots"), 0700), 0);
@@ -407,7 +391,7 @@ static void another_users_link_leads_only_to_that_users_directories(void **state
 	assert_non_null(strstr(err.sentence, "is not root's"));
 	assert_int_equal(file_write_for(through, "", 0, user, user, &err), -1);
 	assert_int_equal(dir_give(above, user, user, &err), -1);
-	assert_int_equal(file_save(in_dir("home/data/new"), NULL, 0, &err), -1);
+	assert_int_equal(file_save(in_dir("home/data/new"), nullptr, 0, &err), -1);
 	assert_int_equal(dir_make(in_dir("home/data/tmp"), 0700, user, user, &err), -1);
 	assert_int_equal(dir_open(above, &fd, &err), -1);
 	assert_int_equal(file_remove(through, &err), -1);
@@ -452,7 +436,7 @@ int main(void)
 	snprintf(dir, sizeof(dir), "/tmp/systole-files.XXXXXX");
 	if (!mkdtemp(dir))
 		return 99;
-	failed = cmocka_run_group_tests_name("files", tests, NULL, NULL);
+	failed = cmocka_run_group_tests_name("files", tests, nullptr, nullptr);
 	rmdir(dir);
 	return failed;
 }

@@ -114,7 +114,7 @@ static void golden_load(void)
 	const char *source = getenv("srcdir");
 	_cleanup_free_ char *directory = str_printf("%s/tests/golden", source ? source : ".");
 	struct dirent **files;
-	int count = scandir(directory, &files, NULL, alphasort);
+	int count = scandir(directory, &files, nullptr, alphasort);
 
 	if (count < 0)
 		fail_msg("%s cannot be read", directory);
@@ -163,7 +163,7 @@ static char *verdict_format(const struct verdict *v)
 		strbuf_addf(&out, " growth=%s", growth_names[v->record.growth]);
 	if (v->step == STEP_DONE)
 		strbuf_addf(&out, " %s", ocf_code_name(v->code));
-	for (size_t i = 0; i < ARRAY_LENGTH(look_names); i++) {
+	for (size_t i = 0; i < countof(look_names); i++) {
 		if (v->look & (1u << i))
 			strbuf_addf(&out, " %s", look_names[i]);
 	}
@@ -263,7 +263,7 @@ int main(void)
 	for (size_t i = 0; i < case_count; i++)
 		tests[i] = (struct CMUnitTest){.name = cases[i].title, .test_func = case_run, .initial_state = &cases[i]};
 	tests[case_count] = (struct CMUnitTest)cmocka_unit_test(every_step_stands_in_a_golden_case);
-	int failed = _cmocka_run_group_tests("golden", tests, case_count + 1, NULL, NULL);
+	int failed = _cmocka_run_group_tests("golden", tests, case_count + 1, nullptr, nullptr);
 	free(tests);
 	golden_free();
 	return failed;

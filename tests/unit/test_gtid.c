@@ -91,21 +91,21 @@ TEST(an_unknown_set_is_not_empty_and_contains_nothing_and_is_in_nothing)
 {
 	_cleanup_gtid_ struct gtid_set *empty = set(MYSQL, "");
 
-	assert_false(gtid_set_empty(NULL));
-	assert_false(gtid_set_contains(NULL, empty));
-	assert_false(gtid_set_contains(empty, NULL));
-	assert_false(gtid_set_contains(NULL, NULL));
-	assert_int_equal(gtid_set_compare(NULL, NULL), GTID_RELATION_UNKNOWN);
-	assert_int_equal(gtid_set_compare(NULL, empty), GTID_RELATION_UNKNOWN);
-	assert_int_equal(gtid_set_compare(empty, NULL), GTID_RELATION_UNKNOWN);
-	assert_null(gtid_set_missing(NULL, empty));
-	assert_null(gtid_set_missing(empty, NULL));
-	assert_false(gtid_set_add(empty, NULL));
-	assert_false(gtid_set_add(NULL, empty));
-	assert_null(gtid_set_copy(NULL));
-	assert_null(gtid_set_format(NULL));
-	assert_null(gtid_set_position(NULL));
-	gtid_set_free(NULL);
+	assert_false(gtid_set_empty(nullptr));
+	assert_false(gtid_set_contains(nullptr, empty));
+	assert_false(gtid_set_contains(empty, nullptr));
+	assert_false(gtid_set_contains(nullptr, nullptr));
+	assert_int_equal(gtid_set_compare(nullptr, nullptr), GTID_RELATION_UNKNOWN);
+	assert_int_equal(gtid_set_compare(nullptr, empty), GTID_RELATION_UNKNOWN);
+	assert_int_equal(gtid_set_compare(empty, nullptr), GTID_RELATION_UNKNOWN);
+	assert_null(gtid_set_missing(nullptr, empty));
+	assert_null(gtid_set_missing(empty, nullptr));
+	assert_false(gtid_set_add(empty, nullptr));
+	assert_false(gtid_set_add(nullptr, empty));
+	assert_null(gtid_set_copy(nullptr));
+	assert_null(gtid_set_format(nullptr));
+	assert_null(gtid_set_position(nullptr));
+	gtid_set_free(nullptr);
 }
 
 TEST(sets_of_different_servers_cannot_be_compared_even_when_empty)
@@ -118,7 +118,7 @@ TEST(sets_of_different_servers_cannot_be_compared_even_when_empty)
 	assert_null(gtid_set_missing(mysql, mariadb));
 	assert_int_equal(gtid_set_flavour(mysql), MYSQL);
 	assert_int_equal(gtid_set_flavour(mariadb), MARIADB);
-	assert_int_equal(gtid_set_flavour(NULL), GTID_FLAVOUR_UNKNOWN);
+	assert_int_equal(gtid_set_flavour(nullptr), GTID_FLAVOUR_UNKNOWN);
 }
 
 TEST(the_state_of_a_binary_log_lists_the_newest_transaction_of_a_domain_last)
@@ -134,8 +134,8 @@ TEST(text_of_an_unknown_flavour_is_refused)
 	assert_refused(GTID_FLAVOUR_UNKNOWN, "");
 	assert_refused(GTID_FLAVOUR_UNKNOWN, "0-1-1");
 	assert_refused((enum gtid_flavour)99, "");
-	assert_null(gtid_set_parse(MYSQL, NULL));
-	assert_null(gtid_set_parse(MARIADB, NULL));
+	assert_null(gtid_set_parse(MYSQL, nullptr));
+	assert_null(gtid_set_parse(MARIADB, nullptr));
 	assert_refused(MYSQL, "0-1-1");
 	assert_refused(MARIADB, A ":1");
 }
@@ -252,7 +252,7 @@ TEST(mysql_garbage_is_refused_and_never_read_in_part)
 	    A ":t\xc3\xa4g:1",
 	};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		assert_refused(MYSQL, rows[i]);
 }
 
@@ -287,7 +287,7 @@ TEST(mysql_counts_the_transactions_that_are_missing)
 	assert_missing_count(MYSQL, "", A ":1", 0);
 	assert_missing_count(MYSQL, A ":1-14", A ":1-13", 1);
 	assert_missing_count(MYSQL, A ":1-9," B ":1-3," C ":2", A ":3-4:7," B ":2", 6 + 2 + 1);
-	assert_int_equal(gtid_set_missing_count(NULL, NULL), UINT64_MAX);
+	assert_int_equal(gtid_set_missing_count(nullptr, nullptr), UINT64_MAX);
 }
 
 TEST(a_set_is_counted)
@@ -296,7 +296,7 @@ TEST(a_set_is_counted)
 
 	assert_int_equal(gtid_set_count(mysql), 10);
 	assert_int_equal(gtid_set_count(mariadb), 20);
-	assert_int_equal(gtid_set_count(NULL), UINT64_MAX);
+	assert_int_equal(gtid_set_count(nullptr), UINT64_MAX);
 }
 
 TEST(mysql_received_and_executed_make_one_position)
@@ -323,8 +323,8 @@ TEST(a_copy_and_a_union_do_not_touch_the_other_set)
 TEST(thousands_of_intervals_are_no_work)
 {
 	struct strbuf odd = {0}, even = {0};
-	_cleanup_gtid_ struct gtid_set *a = NULL, *b = NULL, *sum = NULL;
-	_cleanup_free_ char *odd_text = NULL, *even_text = NULL;
+	_cleanup_gtid_ struct gtid_set *a = nullptr, *b = nullptr, *sum = nullptr;
+	_cleanup_free_ char *odd_text = nullptr, *even_text = nullptr;
 
 	strbuf_add(&odd, A);
 	strbuf_add(&even, A);
@@ -405,7 +405,7 @@ TEST(mariadb_garbage_is_refused_and_never_read_in_part)
 	    "0-1-18446744073709551616",
 	};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		assert_refused(MARIADB, rows[i]);
 }
 
@@ -472,8 +472,8 @@ TEST(mariadb_replicates_from_one_transaction_a_domain)
 
 TEST(mariadb_a_domain_with_two_last_transactions_has_no_position)
 {
-	assert_position(MARIADB, "0-1-10,0-2-10", NULL);
-	assert_position(MARIADB, "0-1-10,1-1-1,1-2-1", NULL);
+	assert_position(MARIADB, "0-1-10,0-2-10", nullptr);
+	assert_position(MARIADB, "0-1-10,1-1-1,1-2-1", nullptr);
 }
 
 /* --- properties, against a model that is too simple to be wrong --- */
@@ -549,7 +549,7 @@ static struct gtid_set *model_random(struct model *m)
 	for (uint32_t groups = random_below(6); groups > 0; groups--) {
 		uint32_t o = random_below(ORIGINS);
 
-		strbuf_addf(&text, "%s%s", text.length ? commas[random_below(ARRAY_LENGTH(commas))] : "", model_origins[o]);
+		strbuf_addf(&text, "%s%s", text.length ? commas[random_below(countof(commas))] : "", model_origins[o]);
 		for (uint32_t intervals = 1 + random_below(4); intervals > 0; intervals--) {
 			uint32_t first = 1 + random_below(NUMBERS);
 			uint32_t last = first + random_below(NUMBERS - first + 1) / (1 + random_below(4));
@@ -570,8 +570,8 @@ TEST(mysql_sets_behave_as_sets_of_single_transactions)
 	random_state = 20261121;
 	for (int round = 0; round < 20000; round++) {
 		struct model m, n, sum, rest;
-		_cleanup_gtid_ struct gtid_set *a = model_random(&m), *b = model_random(&n), *both = gtid_set_copy(a), *again = NULL;
-		_cleanup_free_ char *a_text = model_text(&m), *sum_text = NULL, *rest_text = NULL;
+		_cleanup_gtid_ struct gtid_set *a = model_random(&m), *b = model_random(&n), *both = gtid_set_copy(a), *again = nullptr;
+		_cleanup_free_ char *a_text = model_text(&m), *sum_text = nullptr, *rest_text = nullptr;
 
 		if (round % 4 == 0) { /* often comparable */
 			assert_true(gtid_set_add(b, a));
@@ -649,8 +649,8 @@ TEST(mariadb_positions_behave_as_the_histories_they_stand_for)
 	random_state = 20261121;
 	for (int round = 0; round < 20000; round++) {
 		_cleanup_strbuf_ struct strbuf a_text = {0}, b_text = {0};
-		_cleanup_gtid_ struct gtid_set *a = NULL, *b = NULL;
-		_cleanup_free_ char *missing = NULL;
+		_cleanup_gtid_ struct gtid_set *a = nullptr, *b = nullptr;
+		_cleanup_free_ char *missing = nullptr;
 		bool a_has_b = true, b_has_a = true;
 		enum gtid_relation expected;
 
@@ -721,5 +721,5 @@ int main(void)
 	    cmocka_unit_test(mariadb_positions_behave_as_the_histories_they_stand_for),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -44,13 +44,13 @@ TEST(it_does_the_mildest_that_bounds_stale_reads)
 	    {{.primary = true, .quorum = TRI_YES, .frozen_ms = 20000}, GUARD_STEP_DOWN, true},
 	};
 	static const enum management managed[] = {MANAGEMENT_UNKNOWN, MANAGEMENT_HERE};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
-		for (size_t n = 0; n < ARRAY_LENGTH(managed); n++) {
+	for (size_t i = 0; i < countof(rows); i++)
+		for (size_t n = 0; n < countof(managed); n++) {
 			struct guard_facts facts = rows[i].facts;
 			facts.management = managed[n];
 			struct guard_verdict verdict = decide_guard(&facts);
 			assert_int_equal(verdict.action, rows[i].action);
-			assert_int_equal(verdict.why != NULL, verdict.action != GUARD_SERVE);
+			assert_int_equal(verdict.why != nullptr, verdict.action != GUARD_SERVE);
 			assert_int_equal(verdict.ends_pacemaker, rows[i].ends_pacemaker);
 		}
 }
@@ -86,7 +86,7 @@ TEST(in_maintenance_it_keeps_a_primary_until_another_may_have_been_elected)
 	    {{.quorum = TRI_NO}, GUARD_STEP_DOWN, GUARD_STEP_DOWN},
 	    {{.quorum = TRI_YES, .pacemaker_gone = true}, GUARD_STEP_DOWN, GUARD_SERVE},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct guard_facts node = rows[i].facts, cluster = rows[i].facts;
 		node.management = MANAGEMENT_ELSEWHERE;
 		cluster.management = MANAGEMENT_NOWHERE;
@@ -136,7 +136,7 @@ TEST(a_random_file_gives_no_time_beyond_a_day)
 		_cleanup_strbuf_ struct strbuf text = {0};
 		strbuf_add(&text, "totem {\n");
 		for (int n = rand_r(&seed) % 12; n > 0; n--)
-			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % countof(parts)]);
 		struct totem totem = corosync_facts(text.text).totem;
 		assert_true(totem.token_ms + totem.consensus_ms < 86400000);
 	}
@@ -172,5 +172,5 @@ int main(void)
 	    cmocka_unit_test(local_clients_are_stopped_only_where_another_primary_can_run_meanwhile),
 	    cmocka_unit_test(the_other_nodes_are_barred_unless_enough_voters_know_of_no_election),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -38,7 +38,7 @@ TEST(a_request_names_a_question_and_perhaps_a_database)
 	    {"get /primary" ENDS, 400, HEALTH_NONE, ""},
 	    {"", 400, HEALTH_NONE, ""},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct health_request request = health_request_parse(rows[i].text);
 		if (request.status != rows[i].status || request.question != rows[i].question ||
 		    !str_equal(request.database, rows[i].database))
@@ -166,7 +166,7 @@ static char *answer_to(const char *bytes, size_t size)
 	if (pid == 0) {
 		dup2(ends[1], STDIN_FILENO);
 		dup2(ends[1], STDOUT_FILENO);
-		execl(HEALTH_PROGRAM, HEALTH_PROGRAM, (char *)NULL);
+		execl(HEALTH_PROGRAM, HEALTH_PROGRAM, (char *)nullptr);
 		_exit(127);
 	}
 	close(ends[1]);
@@ -226,7 +226,7 @@ TEST(random_requests_get_an_answer)
 		struct strbuf request = {0};
 		for (int n = 0; n < 12; n++) {
 			state = state * 1103515245 + 12345;
-			strbuf_add(&request, parts[(state >> 16) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&request, parts[(state >> 16) % countof(parts)]);
 		}
 		strbuf_add(&request, "\r\n\r\n");
 		_cleanup_free_ char *text = strbuf_take(&request);
@@ -249,5 +249,5 @@ int main(void)
 	    cmocka_unit_test(random_requests_get_an_answer),
 	};
 	alarm(60); /* one that waits for ever */
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

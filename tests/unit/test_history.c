@@ -82,8 +82,8 @@ static void assert_cause(const char *from, struct ending ending, const char *cau
 
 TEST(the_cause_is_what_was_seen_and_never_a_guess)
 {
-	assert_cause(NULL, (struct ending){0}, "first start", "Pacemaker");
-	assert_cause(NULL, (struct ending){.adopted = "old1"}, "adoption from old1", "Pacemaker");
+	assert_cause(nullptr, (struct ending){0}, "first start", "Pacemaker");
+	assert_cause(nullptr, (struct ending){.adopted = "old1"}, "adoption from old1", "Pacemaker");
 	assert_cause("db1", (struct ending){.adopted = "old1", .gone = true}, "db1 was lost", "Pacemaker");
 	assert_cause("db1", (struct ending){.drill = true, .failure = "monitor: gone"}, "drill: db1 was crashed on purpose", "Pacemaker");
 	assert_cause("db1", (struct ending){.drill = true, .fenced = true}, "drill: db1 failed and was fenced", "Pacemaker");
@@ -174,7 +174,7 @@ TEST(failovers_and_switchovers_are_counted_apart_and_starts_not_at_all)
 		struct ending ending;
 		uint64_t failovers, switchovers;
 	} steps[] = {
-	    {NULL, "db1", {.started = true}, 0, 0},
+	    {nullptr, "db1", {.started = true}, 0, 0},
 	    {"db1", "db2", {.fenced = true}, 1, 0},
 	    {"db2", "db1", {.moved = true}, 1, 1},
 	    {"db1", "db1", {.back = true}, 1, 1},
@@ -189,7 +189,7 @@ TEST(failovers_and_switchovers_are_counted_apart_and_starts_not_at_all)
 	    {"db1", "far1", {.other_site = true}, 4, 2},
 	};
 	struct history history = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(steps); i++) {
+	for (size_t i = 0; i < countof(steps); i++) {
 		struct change change = {.from = str_dup(steps[i].from)};
 		change_explain(&change, &steps[i].ending);
 		_cleanup_free_ char *row = change_format(&change);
@@ -221,17 +221,17 @@ TEST(a_change_has_waited_for_the_action_that_ended_just_before_its_next_step)
 	    {"class=ocf action=start at=990 ms=45200", "the start of app on n2"},
 	    {"class=ocf action=monitor at=1001 ms=33500", "the probe of app on n2"},
 	    {"class=systemd action=stop at=1035 ms=45200", "the stop of app on n2"},
-	    {"class=ocf action=start at=1035 ms=45200", NULL}, /* it began with the failover */
-	    {"class=ocf action=start at=990 ms=20000", NULL},  /* something else took longer */
-	    {"class=ocf action=start at=1034 ms=900", NULL},
-	    {"class=ocf action=start at=900 ms=45200", NULL},
-	    {"action=start at=990", NULL},
+	    {"class=ocf action=start at=1035 ms=45200", nullptr}, /* it began with the failover */
+	    {"class=ocf action=start at=990 ms=20000", nullptr},  /* something else took longer */
+	    {"class=ocf action=start at=1034 ms=900", nullptr},
+	    {"class=ocf action=start at=900 ms=45200", nullptr},
+	    {"action=start at=990", nullptr},
 	};
 	const uint64_t steps_ms[] = {1000000, 0, 1035900, 1036100, 1036200, 1036400};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_(history_clear) struct history history = {0};
 		_cleanup_free_ char *actions = str_printf("resource=b class=ocf node=n1 action=stop at=1000 ms=9\nresource=app node=n2 %s\n", rows[i][0]);
-		_cleanup_free_ char *awaited = awaited_find(actions, steps_ms, ARRAY_LENGTH(steps_ms));
+		_cleanup_free_ char *awaited = awaited_find(actions, steps_ms, countof(steps_ms));
 		_cleanup_free_ char *row = change_format(&(struct change){.cause = (char *)"n1 was lost", .awaited = awaited});
 		history_add(&history, 2, "n3", "promotion", 1036);
 		history_add(&history, 2, "n3", row, 1036);
@@ -246,8 +246,8 @@ TEST(what_was_set_aside_belongs_to_the_change_before_it)
 {
 	static const char stamps[] = "20261221T030000Z 20261222T030712Z 20261222T030713Z 20261223T000000Z";
 	_cleanup_free_ char *some = stamps_between(stamps, "20261222T030712Z", "20261223T000000Z"),
-			    *last = stamps_between(stamps, "20261222T040000Z", NULL),
-			    *none = stamps_between(NULL, "20261222T040000Z", NULL);
+			    *last = stamps_between(stamps, "20261222T040000Z", nullptr),
+			    *none = stamps_between(nullptr, "20261222T040000Z", nullptr);
 	assert_string_equal(some, "20261222T030712Z 20261222T030713Z");
 	assert_string_equal(last, "20261223T000000Z");
 	assert_string_equal(none, "");
@@ -315,5 +315,5 @@ int main(void)
 	    cmocka_unit_test(an_alert_says_it_in_one_line),
 	    cmocka_unit_test(a_primary_that_came_back_for_seconds_is_listed),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -88,7 +88,7 @@ TEST(who_is_connected_stays_so)
 	int server = listener(&port), fd = attempt("127.0.0.1", port);
 	char said = 0;
 	assert_true(answered(fd, SOON_MS));
-	int accepted = accept(server, NULL, NULL);
+	int accepted = accept(server, nullptr, nullptr);
 	hold("127.0.0.1", 60000);
 	assert_int_equal(send(fd, "x", 1, MSG_NOSIGNAL), 1);
 	assert_int_equal(recv(accepted, &said, 1, 0), 1);
@@ -142,7 +142,7 @@ TEST(a_client_is_new_until_it_has_said_much_or_nothing_for_long)
 	int fd = attempt("127.0.0.2", port);
 	assert_int_equal(poll(&(struct pollfd){.fd = server, .events = POLLIN}, 1, RETRIED_MS), 1);
 	assert_true(proc_has_newcomers(&self, held, 60000));
-	int accepted = accept(server, NULL, NULL);
+	int accepted = accept(server, nullptr, nullptr);
 	assert_true(proc_has_newcomers(&self, held, 60000));
 	say(fd, accepted, 3);
 	assert_true(proc_has_newcomers(&self, held, 60000));
@@ -179,6 +179,6 @@ int main(void)
 	    cmocka_unit_test(a_client_is_new_until_it_has_said_much_or_nothing_for_long),
 	    cmocka_unit_test(a_knock_is_answered_whether_or_not_somebody_listens_unless_it_is_dropped),
 	};
-	assert_int_equal(proc_of_pid(getpid(), &self, NULL), 0);
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	assert_int_equal(proc_of_pid(getpid(), &self, nullptr), 0);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

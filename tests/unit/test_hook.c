@@ -18,10 +18,10 @@ static char top[] = "/tmp/systole-hook-XXXXXX";
 static void shell(const char *commands)
 {
 	_cleanup_free_ char *script = str_printf("umask 022; cd %s && %s", top, commands);
-	char *const argv[] = {(char *)"/bin/sh", (char *)"-ec", script, NULL};
+	char *const argv[] = {(char *)"/bin/sh", (char *)"-ec", script, nullptr};
 	int status = -1;
 	assert_int_equal(proc_help(&(struct proc_helper){.argv = argv, .input = -1, .uid = geteuid(), .gid = getegid()},
-				   clock_now_ms() + 60000, &status, NULL, NULL, NULL),
+				   clock_now_ms() + 60000, &status, nullptr, nullptr, nullptr),
 			 0);
 	assert_int_equal(status, 0);
 }
@@ -32,8 +32,8 @@ TEST(only_a_primary_with_quorum_that_nobody_has_superseded_announces_itself)
 	for (unsigned int i = 0; i < 27; i++) {
 		const struct call_facts facts = {.primary = values[i % 3], .quorum = values[i / 3 % 3], .superseded = values[i / 9]};
 		bool holds = facts.primary == TRI_YES && facts.quorum == TRI_YES;
-		assert_int_equal(why_not_announce(&facts, false) == NULL, holds && facts.superseded == TRI_NO);
-		assert_int_equal(why_not_announce(&facts, true) == NULL, holds && facts.superseded != TRI_YES);
+		assert_int_equal(why_not_announce(&facts, false) == nullptr, holds && facts.superseded == TRI_NO);
+		assert_int_equal(why_not_announce(&facts, true) == nullptr, holds && facts.superseded != TRI_YES);
 	}
 }
 
@@ -56,7 +56,7 @@ TEST(a_line_is_refused_or_comes_back_the_same)
 		_cleanup_strbuf_ struct strbuf line = {0};
 		_cleanup_(role_call_clear) struct role_call call = {0}, again = {0};
 		for (int n = rand_r(&seed) % 7; n; n--)
-			strbuf_add(&line, pieces[(size_t)rand_r(&seed) % ARRAY_LENGTH(pieces)]);
+			strbuf_add(&line, pieces[(size_t)rand_r(&seed) % countof(pieces)]);
 		if (!role_call_parse(line.text, &call))
 			continue;
 		_cleanup_free_ char *text = role_call_format(&call);
@@ -73,10 +73,10 @@ TEST(only_what_its_owner_alone_can_change_is_run)
 	static const struct {
 		const char *change, *path, *said; /* said NULL: it is trusted */
 	} rows[] = {
-	    {":", "/a/b/p", NULL},
-	    {":", "//a/./b/../b/p", NULL},
-	    {"ln -s a/b l; ln -s /l/p q", "/q", NULL},
-	    {"ln -s ../../../a/b/p a/l", "/a/l", NULL},
+	    {":", "/a/b/p", nullptr},
+	    {":", "//a/./b/../b/p", nullptr},
+	    {"ln -s a/b l; ln -s /l/p q", "/q", nullptr},
+	    {"ln -s ../../../a/b/p a/l", "/a/l", nullptr},
 	    {"chmod g+w a/b/p", "/a/b/p", "chmod go-w /a/b/p"},
 	    {"chmod o+w a/b/p; ln -s a/b/p q", "/q", "chmod go-w /a/b/p"},
 	    {"chmod g+w a", "/a/b/p", "the directory /a."},
@@ -94,7 +94,7 @@ TEST(only_what_its_owner_alone_can_change_is_run)
 	    {":", "/a/b", "is not a file"},
 	};
 	_cleanup_free_ char *root = str_printf("%s/root", top);
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *commands = str_printf("rm -rf root; mkdir -p root/a/b; cd root; printf '\\177ELF' > sh; "
 							   "echo '#! /sh -e' > a/b/p; chmod +x sh a/b/p; %s",
 							   rows[i].change);
@@ -123,7 +123,7 @@ static bool until_file(void *data)
 static enum program_end script_call(const char *script, uint64_t limit_ms, char *stop_file, struct error *err)
 {
 	_cleanup_free_ char *text = str_printf("cd %s; %s", top, script), *tag = str_printf("SYSTOLE_CALL=%s", top);
-	char *const argv[] = {(char *)"/bin/sh", (char *)"-c", text, NULL};
+	char *const argv[] = {(char *)"/bin/sh", (char *)"-c", text, nullptr};
 	return user_program_run(&(struct user_program){argv, tag, limit_ms, until_file, stop_file}, err);
 }
 
@@ -136,17 +136,17 @@ TEST(a_failure_has_the_last_words_of_the_program)
 	    {"head -c 300000 /dev/zero | tr '\\0' x; echo; echo denied; exit 2", "exit status 2: denied"},
 	};
 	struct error err = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-		assert_int_equal(script_call(rows[i][0], 60000, NULL, &err), PROGRAM_FAILED);
+	for (size_t i = 0; i < countof(rows); i++) {
+		assert_int_equal(script_call(rows[i][0], 60000, nullptr, &err), PROGRAM_FAILED);
 		assert_string_equal(err.sentence, rows[i][1]);
 	}
-	assert_int_equal(script_call("echo noise >&2", 60000, NULL, &err), PROGRAM_SUCCEEDED);
+	assert_int_equal(script_call("echo noise >&2", 60000, nullptr, &err), PROGRAM_SUCCEEDED);
 }
 
 TEST(a_program_that_prints_for_ever_is_killed_at_its_limit)
 {
 	struct error err = {0};
-	assert_int_equal(script_call("yes", 300, NULL, &err), PROGRAM_TIMED_OUT);
+	assert_int_equal(script_call("yes", 300, nullptr, &err), PROGRAM_TIMED_OUT);
 	assert_true(str_starts(err.sentence, "killed after"));
 }
 
@@ -166,22 +166,22 @@ TEST(its_children_end_with_it_also_in_another_session_or_without_its_environment
 	struct error err = {0};
 	assert_int_equal(script_call(CHILDREN "touch end; wait", 60000, end, &err), PROGRAM_CANCELLED);
 	children_require_dead();
-	assert_int_equal(script_call(CHILDREN "exit 0", 60000, NULL, &err), PROGRAM_SUCCEEDED);
+	assert_int_equal(script_call(CHILDREN "exit 0", 60000, nullptr, &err), PROGRAM_SUCCEEDED);
 	children_require_dead();
 }
 
 TEST(a_primary_is_announced_only_by_the_success_of_its_own_epoch)
 {
 	static const char *const rows[][2] = {
-	    {"primary 5 done 1", NULL},
+	    {"primary 5 done 1", nullptr},
 	    {"primary 4 done 1", "on_role_change has not begun"},
 	    {"replica 5 done 1", "on_role_change has not begun"},
-	    {NULL, "on_role_change has not begun"},
+	    {nullptr, "on_role_change has not begun"},
 	    {"primary 5 pending 1", "on_role_change is still running"},
 	    {"primary 5 failed 1 its words", "its words"},
 	};
-	char *parameters[] = {(char *)"OCF_RESKEY_on_role_change=/p", NULL};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	char *parameters[] = {(char *)"OCF_RESKEY_on_role_change=/p", nullptr};
+	for (size_t i = 0; i < countof(rows); i++) {
 		const struct node_view node = {.hook = (char *)rows[i][0], .published.epoch = 5};
 		_cleanup_free_ char *why = why_not_announced(&(struct database){.parameters = parameters}, &node);
 		assert_true(str_equal(why, rows[i][1]));
@@ -204,7 +204,7 @@ int main(void)
 	};
 	if (!mkdtemp(top))
 		return 1;
-	int failed = cmocka_run_group_tests(tests, NULL, NULL);
-	(void)tree_remove("/tmp", top + strlen("/tmp/"), NULL);
+	int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
+	(void)tree_remove("/tmp", top + strlen("/tmp/"), nullptr);
 	return failed;
 }

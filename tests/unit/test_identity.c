@@ -25,8 +25,8 @@ TEST(a_damaged_identity_is_refused_or_comes_back_as_it_was)
 		struct identity identity = {.parent = 7};
 		text[(size_t)rand_r(&seed) % (sizeof(text) - 1)] = bytes[(size_t)rand_r(&seed) % sizeof(bytes)];
 		text[(size_t)rand_r(&seed) % sizeof(text)] = '\0';
-		_cleanup_free_ char *again = identity_parse(text, &identity) ? identity_format(&identity) : NULL;
-		taken += again != NULL;
+		_cleanup_free_ char *again = identity_parse(text, &identity) ? identity_format(&identity) : nullptr;
+		taken += again != nullptr;
 		assert_true(again ? str_equal(again, text) : identity_equal(&identity, &(struct identity){.parent = 7}));
 	}
 	assert_true(taken >= 1000 && taken <= 10000);
@@ -63,7 +63,7 @@ TEST(another_database_has_no_report_before_the_cluster_has_an_identity)
 static bool is_disproved(const char *line)
 {
 	_cleanup_(facts_clear) struct facts facts = facts_of(line);
-	return ownership_state_disproved(&facts) != NULL;
+	return ownership_state_disproved(&facts) != nullptr;
 }
 
 TEST(only_a_running_primary_shows_a_state_to_be_foreign)
@@ -88,5 +88,5 @@ int main(void)
 	    cmocka_unit_test(only_a_running_primary_shows_a_state_to_be_foreign),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -37,7 +37,7 @@ TEST(no_name_or_comment_passes_for_a_keyword)
 	assert_indexes(BEGIN "  `x\n  KEY ``q`` (``a``),` int COMMENT 'it\\'s GENERATED ALWAYS AS',\n  KEY `,``z'` (`a`)" END
 			     " COMMENT='WITH SYSTEM VERSIONING'",
 		       "`,``z'`=KEY `,``z'` (`a`);");
-	assert_indexes(KEYED "  KEY `b` (`a`)\n) ENGINE=Aria COMMENT='ENGINE=InnoDB '", NULL);
+	assert_indexes(KEYED "  KEY `b` (`a`)\n) ENGINE=Aria COMMENT='ENGINE=InnoDB '", nullptr);
 }
 
 TEST(a_table_with_anything_else_is_not_understood)
@@ -56,11 +56,11 @@ TEST(a_table_with_anything_else_is_not_understood)
 	    "PERIOD FOR `p` (`s`, `e`)",
 	    "`g` int(11) GENERATED ALWAYS AS (`a` * 2) VIRTUAL",
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
+	for (size_t i = 0; i < countof(lines); i++) {
 		_cleanup_free_ char *definition = str_printf(KEYED "  KEY `b` (`a`),\n  %s" END, lines[i]);
-		assert_indexes(definition, NULL);
+		assert_indexes(definition, nullptr);
 	}
-	assert_indexes(KEYED "  KEY `b` (`a`)" END " WITH SYSTEM VERSIONING", NULL);
+	assert_indexes(KEYED "  KEY `b` (`a`)" END " WITH SYSTEM VERSIONING", nullptr);
 }
 
 TEST(a_definition_that_is_cut_short_is_not_understood)
@@ -68,7 +68,7 @@ TEST(a_definition_that_is_cut_short_is_not_understood)
 	static const char whole[] = KEYED "  KEY `b` (`a`(5)) COMMENT 'a\\'b'\n) ENGINE=InnoDB ";
 	for (size_t length = 0; length < strlen(whole); length++) {
 		_cleanup_free_ char *part = str_ndup(whole, length);
-		assert_indexes(part, NULL);
+		assert_indexes(part, nullptr);
 	}
 }
 
@@ -81,5 +81,5 @@ int main(void)
 	    cmocka_unit_test(a_table_with_anything_else_is_not_understood),
 	    cmocka_unit_test(a_definition_that_is_cut_short_is_not_understood),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

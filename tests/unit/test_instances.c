@@ -16,7 +16,7 @@ static uint64_t wanted(const char *meta, const char *more_nodes, const char *con
 					       "id='db'/><meta_attributes id='m'>%s</meta_attributes>"
 					       "</clone></resources><constraints>%s</constraints></configuration>",
 					       more_nodes, meta, constraints);
-	xmlDoc *document = xmlReadMemory(text, (int)strlen(text), NULL, NULL, 0);
+	xmlDoc *document = xmlReadMemory(text, (int)strlen(text), nullptr, nullptr, 0);
 	assert_non_null(document);
 	uint64_t number = instances_wanted(xmlDocGetRootElement(document), "db", &notified);
 	xmlFreeDoc(document);
@@ -82,7 +82,7 @@ static char *asked(char *(*about)(xmlNode *configuration, const char *resource),
 	_cleanup_free_ char *text = str_printf("<configuration><resources>%s<clone id='db-clone'><primitive id='db'/></clone></resources>"
 					       "<constraints>%s</constraints></configuration>",
 					       primitives, constraints);
-	xmlDoc *document = xmlReadMemory(text, (int)strlen(text), NULL, NULL, 0);
+	xmlDoc *document = xmlReadMemory(text, (int)strlen(text), nullptr, nullptr, 0);
 	assert_non_null(document);
 	char *answer = about(xmlDocGetRootElement(document), "db");
 	xmlFreeDoc(document);
@@ -100,15 +100,15 @@ TEST(an_address_that_may_be_with_a_replica_is_found)
 	    {VIP, "", "vip"},
 	    {VIP, WITH("vip", "db-clone") "/>", "vip"},
 	    {"<primitive id='a' provider='systole' type='address'/>", "", "a"},
-	    {"<primitive id='web' type='apache'/>", "", NULL},
-	    {VIP, WITH("vip", "db-clone") " with-rsc-role='Promoted'/>", NULL},
-	    {VIP, WITH("proxy", "db-clone") " with-rsc-role='Master'/>", NULL},
-	    {VIP, WITH("vip", "web") "/>", NULL},
-	    {VIP, WITH("web", "vip") "/>", NULL},
-	    {VIP, "<rsc_location id='l' rsc='vip'><rule id='r'/></rsc_location>", NULL},
-	    {VIP, "<rsc_colocation id='s'><resource_set id='t'><resource_ref id='db-clone'/></resource_set></rsc_colocation>", NULL},
+	    {"<primitive id='web' type='apache'/>", "", nullptr},
+	    {VIP, WITH("vip", "db-clone") " with-rsc-role='Promoted'/>", nullptr},
+	    {VIP, WITH("proxy", "db-clone") " with-rsc-role='Master'/>", nullptr},
+	    {VIP, WITH("vip", "web") "/>", nullptr},
+	    {VIP, WITH("web", "vip") "/>", nullptr},
+	    {VIP, "<rsc_location id='l' rsc='vip'><rule id='r'/></rsc_location>", nullptr},
+	    {VIP, "<rsc_colocation id='s'><resource_set id='t'><resource_ref id='db-clone'/></resource_set></rsc_colocation>", nullptr},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *found = asked(address_loose, rows[i].primitives, rows[i].constraints);
 		if (!str_equal(found, rows[i].found) && (found || rows[i].found))
 			fail_msg("%s %s: %s", rows[i].primitives, rows[i].constraints, found ? found : "none");
@@ -134,7 +134,7 @@ TEST(the_addresses_that_go_with_the_primary_are_found)
 	    {VIP, WITH("vip", "db-clone") " with-rsc-role='Promoted'/>", ""},
 	    {"", "", ""},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *found = asked(addresses_led, rows[i].primitives, rows[i].constraints);
 		if (!str_equal(found, rows[i].found))
 			fail_msg("%s %s: %s", rows[i].primitives, rows[i].constraints, found ? found : "none");
@@ -164,7 +164,7 @@ TEST(the_addresses_and_interfaces_of_providers_agents_are_found)
 	    {AGENT("vip", "portblock", PAIR("ip", "10.9.0.1")), "", ""},
 	    {AGENT("vip", "aws", PAIR("ip", "10.9.0.1")), "", ""},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		const char *constraint = WITH("vip", "db-clone") " with-rsc-role='Promoted'/>";
 		_cleanup_free_ char *led = asked(addresses_led, rows[i].primitives, constraint),
 				    *places = asked(address_places, rows[i].primitives, constraint);
@@ -187,5 +187,5 @@ int main(void)
 	    cmocka_unit_test(the_addresses_that_go_with_the_primary_are_found),
 	    cmocka_unit_test(the_addresses_and_interfaces_of_providers_agents_are_found),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

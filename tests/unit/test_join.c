@@ -40,18 +40,17 @@ static struct grouped_table *table(const char *name)
 
 static void tables_add(void)
 {
-	for (size_t i = ARRAY_LENGTH(names); i-- > 0;)
+	for (size_t i = countof(names); i-- > 0;)
 		table_groups_add(&groups, "s", names[i], *names[i] != 'v');
 	table_groups_sort(&groups);
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		table(names[i])->has_primary_key = *names[i] != 'e';
 	table_groups_link(&groups, table("b"), table("a"));
 	table_groups_link(&groups, table("c"), table("b"));
 }
 
-static int prepare(void **state)
+static int prepare(void **)
 {
-	(void)state;
 	tables_add();
 	table_groups_settle(&groups);
 	flavour = GTID_FLAVOUR_MARIADB;
@@ -59,9 +58,8 @@ static int prepare(void **state)
 	return 0;
 }
 
-static int forget(void **state)
+static int forget(void **)
 {
-	(void)state;
 	round_clear(&tested);
 	table_groups_clear(&groups);
 	return 0;
@@ -219,7 +217,7 @@ static void rounds_try(void)
 		_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, most, i);
 		assert_in_range(lanes.count, last ? 1 : 0, last ? most : 0);
 		for (size_t lane = 0; lane < lanes.count; lane++) {
-			lane_read(&lanes.items[lane], spoils ? NULL : &found);
+			lane_read(&lanes.items[lane], spoils ? nullptr : &found);
 			assert_true(lane == 0 || lanes.items[lane].gtid.sequence > lanes.items[lane - 1].gtid.sequence);
 		}
 		assert_true(!last || lanes.items[lanes.count - 1].gtid.sequence == last);
@@ -228,22 +226,19 @@ static void rounds_try(void)
 	}
 }
 
-static void lanes_have_every_row_once_and_keep_the_order_of_a_group(void **state)
+static void lanes_have_every_row_once_and_keep_the_order_of_a_group(void **)
 {
-	(void)state;
 	rounds_try();
 }
 
-static void damaged_events_give_whole_lanes_or_none(void **state)
+static void damaged_events_give_whole_lanes_or_none(void **)
 {
-	(void)state;
 	spoils = true;
 	rounds_try();
 }
 
-static void independent_tables_get_a_lane_each(void **state)
+static void independent_tables_get_a_lane_each(void **)
 {
-	(void)state;
 	for (uint32_t i = 1; i <= 12; i++) {
 		begin(i, GTID_TRANSACTIONAL | GTID_WAITED);
 		change(names[i % TABLES], i, 0, false);
@@ -253,9 +248,8 @@ static void independent_tables_get_a_lane_each(void **state)
 	assert_int_equal(lanes.count, 4);
 }
 
-static void the_lanes_of_mysql_wait_for_all_before_them_and_leave_a_gap(void **state)
+static void the_lanes_of_mysql_wait_for_all_before_them_and_leave_a_gap(void **)
 {
-	(void)state;
 	flavour = GTID_FLAVOUR_MYSQL;
 	for (uint32_t i = 0; i < 3; i++) {
 		begin(10 + i, 0);
@@ -353,9 +347,8 @@ static struct lanes keyed_lanes(unsigned int first_seed, struct model *logged)
 	return lanes;
 }
 
-static void net_changes_give_the_same_rows_or_fail_too(void **state)
+static void net_changes_give_the_same_rows_or_fail_too(void **)
 {
-	(void)state;
 	for (unsigned int i = 1; i <= 10 * SEEDS; i++) {
 		struct model logged = {.n = {5, 6, 7, 8}}, netted = logged;
 		_cleanup_(lanes_clear) struct lanes lanes = keyed_lanes(i, &logged);
@@ -371,27 +364,24 @@ static void net_changes_give_the_same_rows_or_fail_too(void **state)
 	}
 }
 
-static void damaged_rows_give_whole_lanes_of_net_changes(void **state)
+static void damaged_rows_give_whole_lanes_of_net_changes(void **)
 {
-	(void)state;
 	spoils = true;
 	for (unsigned int i = 1; i <= 10 * SEEDS; i++) {
 		_cleanup_(lanes_clear) struct lanes lanes = keyed_lanes(i, &(struct model){0});
 		for (size_t lane = 0; lane < lanes.count; lane++)
-			lane_read(&lanes.items[lane], NULL);
+			lane_read(&lanes.items[lane], nullptr);
 	}
 }
 
-static void a_foreign_key_or_a_missing_primary_key_ties_rows_together(void **state)
+static void a_foreign_key_or_a_missing_primary_key_ties_rows_together(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < TABLES; i++)
-		assert_int_equal(table(names[i])->has_independent_rows, strchr("df", *names[i]) != NULL);
+		assert_int_equal(table(names[i])->has_independent_rows, strchr("df", *names[i]) != nullptr);
 }
 
-static void what_is_not_understood_is_refused(void **state)
+static void what_is_not_understood_is_refused(void **)
 {
-	(void)state;
 	begin(1, GTID_TRANSACTIONAL);
 	change("a", 1, NO_FOREIGN_KEY_CHECKS, false);
 	assert_false(commit());
@@ -415,9 +405,8 @@ static void what_is_not_understood_is_refused(void **state)
 	assert_true(commit());
 }
 
-static void a_table_is_plain_only_if_its_whole_group_is(void **state)
+static void a_table_is_plain_only_if_its_whole_group_is(void **)
 {
-	(void)state;
 	tables_add();
 	table_groups_link(&groups, table("v"), table("c"));
 	table_groups_settle(&groups);
@@ -425,9 +414,8 @@ static void a_table_is_plain_only_if_its_whole_group_is(void **state)
 	assert_true(table("d")->is_plain);
 }
 
-static void a_key_to_a_missing_table_leaves_one_group(void **state)
+static void a_key_to_a_missing_table_leaves_one_group(void **)
 {
-	(void)state;
 	tables_add();
 	table_groups_link(&groups, table("d"), table("gone"));
 	table_groups_settle(&groups);
@@ -450,5 +438,5 @@ int main(void)
 	    cmocka_unit_test_teardown(a_table_is_plain_only_if_its_whole_group_is, forget),
 	    cmocka_unit_test_teardown(a_key_to_a_missing_table_leaves_one_group, forget),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -33,7 +33,7 @@ enum cell {
 
 /* clang-format off */
 static const struct row {
-	char cells[ARRAY_LENGTH(kinds) + 1];
+	char cells[countof(kinds) + 1];
 	const char *line, *situation;
 } rows[] = {
     /*35wfqasss12wn, the order of `kinds` */
@@ -91,7 +91,7 @@ static enum cell cell_of(const char *screen)
 	static const char *const ways[] = {"\n    systole ", " pcs", "guide", "directory away"};
 	if (strstr(screen, "this was a dry run.\n(status 0)"))
 		return PLANS;
-	for (size_t i = 0; strstr(screen, "(status 1)") && i < ARRAY_LENGTH(ways); i++)
+	for (size_t i = 0; strstr(screen, "(status 1)") && i < countof(ways); i++)
 		if (strstr(screen, ways[i]))
 			return REFUSES;
 	return NEEDLESS;
@@ -123,7 +123,7 @@ static void cell_try(const struct row *row, size_t kind, struct strbuf *shown, s
 	enum cell wanted = (enum cell)row->cells[kind], found = cell_of(screen);
 	if (wanted == LOOKS && strstr(screen, "(status 0)"))
 		found = LOOKS;
-	_cleanup_free_ char *run = wanted == WORKS && found == PLANS ? screen_of(situation, row->line, "--yes") : NULL;
+	_cleanup_free_ char *run = wanted == WORKS && found == PLANS ? screen_of(situation, row->line, "--yes") : nullptr;
 	if (run && strstr(run, FAKE_CHANGED "(status 0)"))
 		found = WORKS;
 	strbuf_addf(shown, "%s$ systole %s%s%s\n%s", shown->text ? "\n" : "", row->line, *row->situation ? "    # " : "", row->situation,
@@ -139,17 +139,17 @@ int __real_file_read(const char *path, size_t max, char **ret_text, struct error
 TEST(each_command_works_on_each_kind_of_cluster_or_names_a_way_that_does)
 {
 	_cleanup_strbuf_ struct strbuf faults = {0};
-	for (size_t kind = 0; kind < ARRAY_LENGTH(kinds); kind++) {
+	for (size_t kind = 0; kind < countof(kinds); kind++) {
 		_cleanup_free_ char *path = str_printf("%s/tests/golden/kinds/%s.txt", getenv("srcdir") ? getenv("srcdir") : ".",
 						       kinds[kind][0]),
-				    *golden = NULL;
+				    *golden = nullptr;
 		_cleanup_strbuf_ struct strbuf shown = {0};
-		for (const struct row *row = rows; row < rows + ARRAY_LENGTH(rows); row++)
+		for (const struct row *row = rows; row < rows + countof(rows); row++)
 			if (row->cells[kind] != ELSEWHERE)
 				cell_try(row, kind, &shown, &faults);
 		if (getenv("SYSTOLE_WRITE"))
-			assert_int_equal(file_write(path, shown.text, 0644, NULL), 0);
-		if (__real_file_read(path, 1 << 20, &golden, NULL) || !str_equal(golden, shown.text))
+			assert_int_equal(file_write(path, shown.text, 0644, nullptr), 0);
+		if (__real_file_read(path, 1 << 20, &golden, nullptr) || !str_equal(golden, shown.text))
 			strbuf_addf(&faults, "%s differs: run this with SYSTOLE_WRITE=1, and read the difference\n", path);
 	}
 	if (faults.text)
@@ -161,7 +161,7 @@ TEST(each_command_that_changes_something_has_a_row)
 {
 	for (const struct command *command = commands; command->name; command++) {
 		bool has_row = false;
-		for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+		for (size_t i = 0; i < countof(rows); i++)
 			has_row = has_row || str_starts(rows[i].line, command->name);
 		if (command->job && !has_row)
 			fail_msg("%s", command->name);
@@ -174,5 +174,5 @@ int main(void)
 	    cmocka_unit_test(each_command_works_on_each_kind_of_cluster_or_names_a_way_that_does),
 	    cmocka_unit_test(each_command_that_changes_something_has_a_row),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -33,7 +33,7 @@ TEST(the_first_write_after_a_quiet_night_is_not_hours_old)
 
 TEST(a_lag_that_no_samples_enclose_is_unknown)
 {
-	assert_int_equal(lag_of(NULL, 0), UNKNOWN);
+	assert_int_equal(lag_of(nullptr, 0), UNKNOWN);
 	assert_int_equal(lag_of("1000 50\n31000 60\n", 49), UNKNOWN);
 	assert_int_equal(lag_of("0 50\n3600000 60\n", 55), UNKNOWN);
 }
@@ -91,5 +91,5 @@ int main(void)
 	    cmocka_unit_test(a_year_of_samples_tells_every_lag_within_a_tenth),
 	    cmocka_unit_test(any_text_gives_samples_that_are_read_as_they_are_written),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

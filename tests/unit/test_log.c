@@ -1,7 +1,6 @@
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -22,7 +21,7 @@ static char trace[64];
 static bool installed = true;
 const struct log_module *log_module_load(void)
 {
-	return installed ? &systole_log_module : NULL;
+	return installed ? &systole_log_module : nullptr;
 }
 
 /* What run() puts on stderr. */
@@ -46,7 +45,7 @@ static const char *stderr_of(void (*run)(void))
 
 static void every_level(void)
 {
-	log_open("db", "monitor", NULL, NULL);
+	log_open("db", "monitor", nullptr, nullptr);
 	log_error("%s is %d", "one", 1);
 	log_warning("two");
 	log_info("three");
@@ -55,9 +54,8 @@ static void every_level(void)
 	log_error("five");
 }
 
-static void lines_go_to_stderr_as_level_and_text_and_trace_does_not(void **state)
+static void lines_go_to_stderr_as_level_and_text_and_trace_does_not(void **)
 {
-	(void)state;
 	assert_string_equal(stderr_of(every_level), "ERROR: one is 1\nWARNING: two\nINFO: three\n");
 }
 
@@ -70,21 +68,19 @@ static void detached(void)
 		every_level();
 		_exit(0);
 	}
-	waitpid(pid, NULL, 0);
+	waitpid(pid, nullptr, 0);
 }
 
-static void a_detached_process_says_when(void **state)
+static void a_detached_process_says_when(void **)
 {
 	const char *text = stderr_of(detached);
 
-	(void)state;
 	assert_non_null(strstr(text, " INFO: three\n"));
 	assert_int_not_equal(strncmp(text, "ERROR", 5), 0);
 }
 
-static void lines_go_to_stderr_without_the_module_too(void **state)
+static void lines_go_to_stderr_without_the_module_too(void **)
 {
-	(void)state;
 	installed = false;
 	assert_string_equal(stderr_of(every_level), "ERROR: one is 1\nWARNING: two\nINFO: three\n");
 	installed = true;
@@ -92,14 +88,13 @@ static void lines_go_to_stderr_without_the_module_too(void **state)
 
 static void foreign_text(void)
 {
-	log_open("db", "monitor", "none", NULL);
+	log_open("db", "monitor", "none", nullptr);
 	log_error("the server said: %s", "bad\nocf-exit-reason:all is w\xc3\xa9ll\r\a\n");
 	log_close();
 }
 
-static void foreign_text_cannot_forge_an_exit_reason(void **state)
+static void foreign_text_cannot_forge_an_exit_reason(void **)
 {
-	(void)state;
 	assert_string_equal(stderr_of(foreign_text), "ERROR: the server said: bad ocf-exit-reason:all is w??ll   \n");
 }
 
@@ -109,32 +104,30 @@ static void long_text(void)
 
 	memset(text, 'x', sizeof(text) - 1);
 	text[sizeof(text) - 1] = '\0';
-	log_open("db", "monitor", NULL, NULL);
+	log_open("db", "monitor", nullptr, nullptr);
 	log_info("%s", text);
 	log_close();
 }
 
-static void a_sentence_of_full_length_is_not_cut(void **state)
+static void a_sentence_of_full_length_is_not_cut(void **)
 {
-	(void)state;
 	assert_int_equal(strlen(stderr_of(long_text)), strlen("INFO: ") + 800 + 1);
 }
 
 static void traced(void)
 {
-	log_open("db", "promote", NULL, trace);
+	log_open("db", "promote", nullptr, trace);
 	log_trace("one");
 	log_info("two");
 	log_close();
 }
 
-static void the_trace_has_every_level_with_its_function_and_is_for_root_alone(void **state)
+static void the_trace_has_every_level_with_its_function_and_is_for_root_alone(void **)
 {
 	char text[4096];
 	struct stat st;
 	FILE *file;
 
-	(void)state;
 	assert_string_equal(stderr_of(traced), "INFO: two\n");
 	assert_int_equal(stat(trace, &st), 0);
 	assert_int_equal(st.st_mode & 07777, 0600);
@@ -152,27 +145,25 @@ static void traced_at_length(void)
 
 	memset(text, 'x', sizeof(text) - 1);
 	text[sizeof(text) - 1] = '\0';
-	log_open("db", "monitor", NULL, trace);
+	log_open("db", "monitor", nullptr, trace);
 	log_trace("%s | end", text);
 	log_close();
 }
 
-static void a_line_of_the_trace_is_whole_however_long_it_is(void **state)
+static void a_line_of_the_trace_is_whole_however_long_it_is(void **)
 {
 	struct stat st;
 
-	(void)state;
 	unlink(trace);
 	assert_string_equal(stderr_of(traced_at_length), "");
 	assert_int_equal(stat(trace, &st), 0);
 	assert_int_equal(st.st_size, strlen("2026-12-22 03:07:01.123 traced_at_length(): TRACE: ") + 10000 + strlen(" | end\n"));
 }
 
-static void a_trace_name_that_is_taken_is_refused_with_a_warning(void **state)
+static void a_trace_name_that_is_taken_is_refused_with_a_warning(void **)
 {
 	char target[64], text[256];
 
-	(void)state;
 	/* The file of the test before. */
 	assert_non_null(strstr(stderr_of(traced), "WARNING: the trace file "));
 
@@ -184,18 +175,16 @@ static void a_trace_name_that_is_taken_is_refused_with_a_warning(void **state)
 	assert_int_equal(access(target, F_OK), -1);
 }
 
-static int make_directory(void **state)
+static int make_directory(void **)
 {
-	(void)state;
-	if (mkdtemp(directory) == NULL)
+	if (mkdtemp(directory) == nullptr)
 		return -1;
 	snprintf(trace, sizeof(trace), "%s/trace", directory);
 	return 0;
 }
 
-static int remove_directory(void **state)
+static int remove_directory(void **)
 {
-	(void)state;
 	unlink(trace);
 	return rmdir(directory);
 }

@@ -156,17 +156,17 @@ static void kind_walk(struct result *result, const char *table, const char *kind
 
 TEST(each_cell_has_its_golden_screens_and_they_agree_with_the_table)
 {
-	_cleanup_free_ char *table_path = golden_path("table"), *table = NULL;
+	_cleanup_free_ char *table_path = golden_path("table"), *table = nullptr;
 	struct result result = {0};
-	assert_int_equal(__real_file_read(table_path, 1 << 20, &table, NULL), 0);
+	assert_int_equal(__real_file_read(table_path, 1 << 20, &table, nullptr), 0);
 	assert_non_null(table);
-	for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
-		_cleanup_free_ char *path = golden_path(kinds[i][0]), *golden = NULL;
+	for (size_t i = 0; i < countof(kinds); i++) {
+		_cleanup_free_ char *path = golden_path(kinds[i][0]), *golden = nullptr;
 		kind_walk(&result, table, kinds[i][0], kinds[i][1]);
 		assert_non_null(result.screens.text);
 		if (getenv("SYSTOLE_WRITE"))
-			assert_int_equal(file_write(path, result.screens.text, 0644, NULL), 0);
-		if (__real_file_read(path, 1 << 20, &golden, NULL) || !str_equal(golden, result.screens.text))
+			assert_int_equal(file_write(path, result.screens.text, 0644, nullptr), 0);
+		if (__real_file_read(path, 1 << 20, &golden, nullptr) || !str_equal(golden, result.screens.text))
 			strbuf_addf(&result.faults, "%s differs: run this with SYSTOLE_WRITE=1, and read the difference\n", path);
 		strbuf_clear(&result.screens);
 	}
@@ -180,5 +180,5 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(each_cell_has_its_golden_screens_and_they_agree_with_the_table),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

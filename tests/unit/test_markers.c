@@ -22,14 +22,14 @@ static struct markers table(const char *letters, struct marker *room)
 static void assert_says(char *text, const char *wanted)
 {
 	const char *said = text ? text : "";
-	if (wanted ? !strstr(said, wanted) : text != NULL)
+	if (wanted ? !strstr(said, wanted) : text != nullptr)
 		fail_msg("\"%s\" instead of \"%s\"", said, wanted ? wanted : "");
 	free(text);
 }
 
 static char *mismatch(const char *position, enum thread_state receiver, const char *own, const char *primary)
 {
-	struct marker room[2][ARRAY_LENGTH(rows)];
+	struct marker room[2][countof(rows)];
 	_cleanup_gtid_ struct gtid_set *executed = gtid_set_parse(GTID_FLAVOUR_MARIADB, position);
 	const struct markers ours = table(own, room[0]), theirs = table(primary, room[1]);
 	return markers_mismatch(&(struct server_facts){.executed = executed, .receiver = receiver}, &ours, &theirs);
@@ -37,9 +37,9 @@ static char *mismatch(const char *position, enum thread_state receiver, const ch
 
 TEST(a_node_that_is_only_behind_has_the_same_history)
 {
-	assert_says(mismatch("0-1-589", THREAD_STOPPED, "ab", "abcde"), NULL);
-	assert_says(mismatch("0-1-590", THREAD_STOPPED, "abcd", "abcde"), NULL);
-	assert_says(mismatch("0-1-590", THREAD_RUNNING, "ab", "abcde"), NULL);
+	assert_says(mismatch("0-1-589", THREAD_STOPPED, "ab", "abcde"), nullptr);
+	assert_says(mismatch("0-1-590", THREAD_STOPPED, "abcd", "abcde"), nullptr);
+	assert_says(mismatch("0-1-590", THREAD_RUNNING, "ab", "abcde"), nullptr);
 }
 
 TEST(another_transaction_at_the_gtid_of_a_marker_is_found_before_the_node_replicates)
@@ -56,22 +56,22 @@ TEST(a_marker_that_was_passed_over_is_found_without_its_gtid_on_either_side)
 
 TEST(a_table_that_a_person_has_pruned_or_replaced_is_no_divergence)
 {
-	assert_says(mismatch("0-1-999", THREAD_STOPPED, "abcde", "cde"), NULL);
-	assert_says(mismatch("0-1-999", THREAD_STOPPED, "abcde", ""), NULL);
-	assert_says(mismatch("0-1-999", THREAD_STOPPED, "", "abcde"), NULL);
-	assert_says(mismatch("0-1-999", THREAD_STOPPED, "ab", "fcd"), NULL);
+	assert_says(mismatch("0-1-999", THREAD_STOPPED, "abcde", "cde"), nullptr);
+	assert_says(mismatch("0-1-999", THREAD_STOPPED, "abcde", ""), nullptr);
+	assert_says(mismatch("0-1-999", THREAD_STOPPED, "", "abcde"), nullptr);
+	assert_says(mismatch("0-1-999", THREAD_STOPPED, "ab", "fcd"), nullptr);
 }
 
 static char *reason(enum gtid_flavour flavour, const char *line, bool unproved)
 {
 	_cleanup_(facts_clear) struct facts facts = {0};
-	assert_int_equal(facts_parse(line, flavour, &facts, NULL), 0);
+	assert_int_equal(facts_parse(line, flavour, &facts, nullptr), 0);
 	return marker_reason(&facts.server, unproved);
 }
 
 TEST(a_marker_names_the_next_gtid_and_a_missing_proof)
 {
-	struct marker room[ARRAY_LENGTH(rows)];
+	struct marker room[countof(rows)];
 	const struct markers all = table("abcde", room);
 	assert_says(reason(GTID_FLAVOUR_MARIADB, "server.executed=0-1-7,0-2-20,1-1-99 server.server_id=1", true), "gtid 0-1-21 unproved");
 	assert_says(reason(GTID_FLAVOUR_MYSQL, "server.executed=" OLD ":1-20 server.uuid=" NEW, true), NEW ":1 ");
@@ -90,7 +90,7 @@ static char *gap(const char *then, const char *now, uint64_t age_ms, const char 
 		       now, now, primary);
 	_cleanup_gtid_ struct gtid_set *position = gtid_set_parse(GTID_FLAVOUR_MYSQL, OLD ":1-30," NEW ":1-5"),
 				       *held = gtid_set_parse(GTID_FLAVOUR_MYSQL, then);
-	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MYSQL, &facts, NULL), 0);
+	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MYSQL, &facts, nullptr), 0);
 	return target_gap(&facts.server, &facts.peers[0], &(struct target){position, held, age_ms});
 }
 
@@ -102,11 +102,11 @@ TEST(a_gap_is_what_later_transactions_have_overtaken_or_what_never_comes)
 
 TEST(a_slow_receiver_has_no_gap)
 {
-	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", 999999, ":1-6"), NULL);
-	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", 999999, ":1-5 node2.committing=yes"), NULL);
-	assert_says(gap(OLD ":1-20", OLD ":1-20", 999999, ":1-5"), NULL);
-	assert_says(gap(OLD ":1-20", OLD ":1-30," NEW ":1-4", 999999, ":1-5"), NULL);
-	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-21," NEW ":1-5", 999999, ":1-5"), NULL);
+	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", 999999, ":1-6"), nullptr);
+	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", 999999, ":1-5 node2.committing=yes"), nullptr);
+	assert_says(gap(OLD ":1-20", OLD ":1-20", 999999, ":1-5"), nullptr);
+	assert_says(gap(OLD ":1-20", OLD ":1-30," NEW ":1-4", 999999, ":1-5"), nullptr);
+	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-21," NEW ":1-5", 999999, ":1-5"), nullptr);
 }
 
 int main(void)
@@ -121,5 +121,5 @@ int main(void)
 	    cmocka_unit_test(a_slow_receiver_has_no_gap),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -16,7 +16,7 @@
 /* Where resource-agents installs the definitions that ocf-tester and Pacemaker's checks validate against. */
 #define DEFINITIONS "/usr/share/resource-agents/"
 
-static void quiet(void *context __attribute__((unused)), const char *fmt __attribute__((unused)), ...)
+static void quiet(void *, const char *, ...)
 {
 }
 
@@ -27,8 +27,8 @@ static xmlDocPtr document(const struct agent_about *about)
 	_cleanup_free_ char *text = metadata_xml(about);
 	xmlDocPtr doc;
 
-	xmlSetGenericErrorFunc(NULL, quiet);
-	doc = xmlReadMemory(text, (int)strlen(text), NULL, NULL, XML_PARSE_NONET);
+	xmlSetGenericErrorFunc(nullptr, quiet);
+	doc = xmlReadMemory(text, (int)strlen(text), nullptr, nullptr, XML_PARSE_NONET);
 	assert_non_null(doc);
 	return doc;
 }
@@ -53,7 +53,7 @@ TEST(the_text_in_the_agent_is_what_the_tables_say)
 
 TEST(every_parameter_is_described_and_has_a_default)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
+	for (size_t i = 0; i < countof(agents); i++) {
 		xmlDocPtr doc = document(agents[i]);
 		_cleanup_free_ char *named = str_printf("/resource-agent[@name='%s']/version[.='1.1']", agents[i]->name);
 		int n = (int)*agents[i]->param_count;
@@ -85,7 +85,7 @@ TEST(each_role_has_two_monitors_with_different_intervals)
 /* Pacemaker logs a "fatal assertion" for each, whenever it starts the resource. */
 TEST(the_metadata_declares_nothing_itself)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
+	for (size_t i = 0; i < countof(agents); i++) {
 		xmlDocPtr doc = document(agents[i]);
 
 		assert_null(doc->intSubset->children);
@@ -101,10 +101,10 @@ TEST(the_metadata_is_valid_for_the_installed_dtd)
 		skip();
 	const char *source = getenv("srcdir");
 	_cleanup_free_ char *file = str_printf("%s/agents/metadata.dtd", source ? source : ".");
-	xmlDtdPtr dtd = xmlParseDTD(NULL, BAD_CAST file);
+	xmlDtdPtr dtd = xmlParseDTD(nullptr, BAD_CAST file);
 
 	assert_non_null(dtd);
-	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
+	for (size_t i = 0; i < countof(agents); i++) {
 		xmlDocPtr doc = document(agents[i]);
 		xmlValidCtxtPtr context = xmlNewValidCtxt();
 
@@ -135,7 +135,7 @@ TEST(the_metadata_is_valid_for_the_installed_schema)
 	xmlRelaxNGParserCtxtPtr parser = xmlRelaxNGNewParserCtxt(file);
 	xmlRelaxNGPtr schema = xmlRelaxNGParse(parser);
 	assert_non_null(schema);
-	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
+	for (size_t i = 0; i < countof(agents); i++) {
 		xmlDocPtr doc = document(agents[i]);
 		xmlRelaxNGValidCtxtPtr context = xmlRelaxNGNewValidCtxt(schema);
 
@@ -179,7 +179,7 @@ static bool in_metadata(const char *name)
 
 TEST(the_metadata_has_the_actions_that_the_agent_has)
 {
-	char text[4096], *save = NULL;
+	char text[4096], *save = nullptr;
 
 	usage_read(text, sizeof(text));
 	char *open = strchr(text, '{'), *close = strchr(text, '}');
@@ -192,7 +192,7 @@ TEST(the_metadata_has_the_actions_that_the_agent_has)
 			fail_msg("the agent has no action %s", about_mysql.actions[i].name);
 	}
 	*close = '\0';
-	for (char *word = strtok_r(open, "|", &save); word; word = strtok_r(NULL, "|", &save)) {
+	for (char *word = strtok_r(open, "|", &save); word; word = strtok_r(nullptr, "|", &save)) {
 		if (strcmp(word, "usage") != 0 && !in_metadata(word))
 			fail_msg("the metadata does not have %s", word);
 	}
@@ -200,7 +200,7 @@ TEST(the_metadata_has_the_actions_that_the_agent_has)
 
 TEST(the_manual_page_has_every_parameter_and_action)
 {
-	for (size_t agent = 0; agent < ARRAY_LENGTH(agents); agent++) {
+	for (size_t agent = 0; agent < countof(agents); agent++) {
 		_cleanup_free_ char *page = metadata_man(agents[agent]);
 
 		assert_int_equal(strncmp(page, agent ? ".TH OCF_SYSTOLE_ADDRESS 7" : ".TH OCF_SYSTOLE_MYSQL 7", agent ? 25 : 23), 0);
@@ -240,9 +240,9 @@ TEST(the_readme_and_the_guide_have_the_recipe_of_the_manual_page)
 	_cleanup_free_ char *man = metadata_man(&about_mysql);
 	assert_non_null(strstr(man, ".SH EXAMPLE\n.nf\n# On each of three"));
 	assert_int_equal(blocks.count, 3);
-	for (size_t i = 0; i < ARRAY_LENGTH(pages); i++) {
-		_cleanup_free_ char *path = str_printf("%s/%s", source ? source : ".", pages[i]), *page = NULL;
-		assert_int_equal(file_read(path, 1 << 20, &page, NULL), 0);
+	for (size_t i = 0; i < countof(pages); i++) {
+		_cleanup_free_ char *path = str_printf("%s/%s", source ? source : ".", pages[i]), *page = nullptr;
+		assert_int_equal(file_read(path, 1 << 20, &page, nullptr), 0);
 		const char *at = page;
 		for (size_t block = 0; block < blocks.count && at; block++) {
 			at = strstr(at, blocks.items[block]);
@@ -256,8 +256,8 @@ TEST(the_description_has_the_recipe_of_the_manual_page)
 {
 	_cleanup_free_ char *commands = str_dup(about_mysql.commands), *xml = metadata_xml(&about_mysql);
 	const char *at = xml;
-	char *rest = NULL;
-	for (char *line = strtok_r(commands, "\n\\", &rest); line && at; line = strtok_r(NULL, "\n\\", &rest)) {
+	char *rest = nullptr;
+	for (char *line = strtok_r(commands, "\n\\", &rest); line && at; line = strtok_r(nullptr, "\n\\", &rest)) {
 		at = *line == '#' ? at : strstr(at, line + strspn(line, " "));
 		if (!at)
 			fail_msg("the description lacks this line, or has it in another place: %s", line);
@@ -278,7 +278,7 @@ int main(void)
 	    cmocka_unit_test(the_readme_and_the_guide_have_the_recipe_of_the_manual_page),
 	    cmocka_unit_test(the_description_has_the_recipe_of_the_manual_page),
 	};
-	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 
 	xmlCleanupParser();
 	return failed;

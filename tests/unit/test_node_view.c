@@ -61,7 +61,7 @@ static void cluster_make(const char *inside, const char *constraints, const char
 			    id, id == 3 ? transient : "");
 	strbuf_add(&xml, "</status></cib>");
 	overview_clear(&overview);
-	assert_int_equal(overview_read(xml.text, &overview, NULL), 0);
+	assert_int_equal(overview_read(xml.text, &overview, nullptr), 0);
 	database = overview.databases;
 	database->durability = DURABILITY_ADAPTIVE;
 	primary = &database->nodes[0];
@@ -76,7 +76,7 @@ TEST(each_released_word_has_its_state)
 		const char *word;
 		enum node_state state;
 	} rows[] = {
-	    {NULL, NODE_NO_WORD},
+	    {nullptr, NODE_NO_WORD},
 	    {"starting", NODE_STARTING},
 	    {"starting: a firewall", NODE_STARTING},
 	    {"promoting: applies 12 transactions", NODE_PROMOTING},
@@ -106,7 +106,7 @@ TEST(each_released_word_has_its_state)
 	    {"replica of a later release", NODE_UNKNOWN_WORD},
 	};
 	cluster_make(MONITOR_OPERATIONS, "", "");
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		word_set(replica, rows[i].word);
 		if (replica->state != rows[i].state)
 			fail_msg("%s is state %d", rows[i].word, replica->state);
@@ -131,7 +131,7 @@ TEST(a_node_is_monitored_only_if_pacemaker_runs_a_monitor_for_its_role)
 	    {OPERATIONS("<op name='monitor' interval='1s' role='Promoted' enabled='No'/><op name='monitor' interval='2s' role='Slave'/>"),
 	     false, true},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		cluster_make(rows[i].inside, "", "");
 		if (node_is_monitored(primary) != rows[i].primary || node_is_monitored(replica) != rows[i].replica)
 			fail_msg("%s", rows[i].inside);
@@ -144,9 +144,9 @@ TEST(a_node_is_monitored_only_if_pacemaker_runs_a_monitor_for_its_role)
 /* Tells whether the state, the exit status or the metric says that the primary takes writes. They must agree. */
 static bool primary_is_vouched_for(void)
 {
-	_cleanup_free_ char *metrics = metrics_text(&overview, NULL);
+	_cleanup_free_ char *metrics = metrics_text(&overview, nullptr);
 	bool served = database_is_served(&overview, database);
-	assert_int_equal(strstr(metrics, "systole_primary{cluster=\"systole@n1\",database=\"db\",node=\"n1\"} 1") != NULL, served);
+	assert_int_equal(strstr(metrics, "systole_primary{cluster=\"systole@n1\",database=\"db\",node=\"n1\"} 1") != nullptr, served);
 	assert_true(served || (!node_is_ok(primary) && !database_failures_tolerated(&overview, database)));
 	return served;
 }
@@ -162,13 +162,13 @@ static const struct server_answer faults[] = {
 TEST(no_word_and_no_message_hides_a_fault_that_the_primary_shows)
 {
 	for (int monitored = 0; monitored < 2; monitored++)
-		for (size_t i = 0; i < ARRAY_LENGTH(faults); i++)
+		for (size_t i = 0; i < countof(faults); i++)
 			for (enum reason trouble = REASON_NONE; trouble < REASON_COUNT; trouble++) {
 				cluster_make(monitored ? MONITOR_OPERATIONS : "", "", "");
 				primary->answer = faults[i];
 				replica->answer.replicates = TRI_NO;
 				primary->trouble_id = trouble;
-				str_set(&primary->trouble, trouble ? "an old message" : NULL);
+				str_set(&primary->trouble, trouble ? "an old message" : nullptr);
 				evidence_weigh(database);
 				if (primary_is_vouched_for())
 					fail_msg("fault %zu is hidden by %s", i, reason_id(trouble));
@@ -256,27 +256,27 @@ TEST(a_constraint_is_named_if_it_holds_for_the_node_now)
 		const char *constraint, *running, *stopped;
 	} rows[] = {
 	    {LOCATION("rsc='db' node='n3' score='-1000000'"), "bans it", "bans it"},
-	    {LOCATION("rsc='db-clone' node='n2' score='-INFINITY'"), NULL, NULL},
-	    {LOCATION("rsc='vip' node='n3' score='-INFINITY'"), NULL, NULL},
-	    {LOCATION("rsc='db-clone' node='n3' score='INFINITY'"), NULL, NULL},
-	    {LOCATION("rsc='db-clone' node='n3' score='-50'"), NULL, "may keep"},
+	    {LOCATION("rsc='db-clone' node='n2' score='-INFINITY'"), nullptr, nullptr},
+	    {LOCATION("rsc='vip' node='n3' score='-INFINITY'"), nullptr, nullptr},
+	    {LOCATION("rsc='db-clone' node='n3' score='INFINITY'"), nullptr, nullptr},
+	    {LOCATION("rsc='db-clone' node='n3' score='-50'"), nullptr, "may keep"},
 	    {LOCATION("rsc='db-clone' node='n3' score='-INFINITY' role='Master'"), "its promotion", "its promotion"},
 	    {LOCATION("rsc-pattern='^db' node='n3' score='-INFINITY'"), "bans it", "bans it"},
-	    {LOCATION("rsc-pattern='!^db' node='n3' score='-INFINITY'"), NULL, NULL},
-	    {"<rsc_location id='systole-restart-db' rsc='db-clone' node='n3' score='-INFINITY'/>", NULL, NULL},
+	    {LOCATION("rsc-pattern='!^db' node='n3' score='-INFINITY'"), nullptr, nullptr},
+	    {"<rsc_location id='systole-restart-db' rsc='db-clone' node='n3' score='-INFINITY'/>", nullptr, nullptr},
 	    {RULE("", IF("rack", "gt", "9")), "bans it", "bans it"},
-	    {RULE("", IF("rack", "lte", "9")), NULL, NULL},
+	    {RULE("", IF("rack", "lte", "9")), nullptr, nullptr},
 	    {RULE("", IF("zone", "ne", "a")), "bans it", "bans it"},
-	    {RULE("", IF("ping", "eq", "0") IF("#uname", "eq", "n2")), NULL, NULL},
+	    {RULE("", IF("ping", "eq", "0") IF("#uname", "eq", "n2")), nullptr, nullptr},
 	    {RULE("boolean-op='or'", "<expression attribute='ping' operation='not_defined'/>" IF("ping", "lte", "0")), "bans it",
 	     "bans it"},
 	    {RULE("", "<rule boolean-op='or'>" IF("#uname", "eq", "N3") "</rule>"), "bans it", "bans it"},
 	    {RULE("", "<date_expression operation='lt' end='2027-01-15 09:00:01 +01:00'/>"), "until 2027", "until 2027"},
-	    {RULE("", "<date_expression operation='lt' end='2027-01-15 08:59:59 +01:00'/>"), NULL, NULL},
-	    {RULE("", "<date_expression operation='gt' start='2028-01-01'/>"), NULL, NULL},
-	    {RULE("", ON_MONDAYS), NULL, "may keep"},
+	    {RULE("", "<date_expression operation='lt' end='2027-01-15 08:59:59 +01:00'/>"), nullptr, nullptr},
+	    {RULE("", "<date_expression operation='gt' start='2028-01-01'/>"), nullptr, nullptr},
+	    {RULE("", ON_MONDAYS), nullptr, "may keep"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		for (int stopped = 0; stopped < 2; stopped++) {
 			cluster_make(MONITOR_OPERATIONS, rows[i].constraint, PAIR("ping", "0"));
 			replica->stopped = stopped;
@@ -287,15 +287,15 @@ TEST(a_constraint_is_named_if_it_holds_for_the_node_now)
 TEST(failures_are_named_when_they_reach_the_threshold)
 {
 	static const char *const rows[][3] = {
-	    {"", PAIR("fail-count-db#monitor_2000", "7"), NULL},
+	    {"", PAIR("fail-count-db#monitor_2000", "7"), nullptr},
 	    {"", PAIR("fail-count-db#start_0", "INFINITY"), "after a failed action"},
-	    {"", PAIR("fail-count-db2#start_0", "INFINITY"), NULL},
-	    {META("migration-threshold", "0"), PAIR("fail-count-db#start_0", "INFINITY"), NULL},
-	    {META("migration-threshold", "3"), PAIR("fail-count-db#monitor_2000", "2"), NULL},
+	    {"", PAIR("fail-count-db2#start_0", "INFINITY"), nullptr},
+	    {META("migration-threshold", "0"), PAIR("fail-count-db#start_0", "INFINITY"), nullptr},
+	    {META("migration-threshold", "3"), PAIR("fail-count-db#monitor_2000", "2"), nullptr},
 	    {META("migration-threshold", "3"), PAIR("fail-count-db#monitor_2000", "2") PAIR("fail-count-db#start_0", "1"),
 	     "fail count is 3"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		cluster_make(rows[i][0], "", rows[i][1]);
 		assert_bar(rows[i][2], rows[i][1]);
 	}
@@ -315,5 +315,5 @@ int main(void)
 	    cmocka_unit_test(a_constraint_is_named_if_it_holds_for_the_node_now),
 	    cmocka_unit_test(failures_are_named_when_they_reach_the_threshold),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

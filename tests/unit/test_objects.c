@@ -26,9 +26,9 @@ TEST(what_releases_print_otherwise_is_no_difference)
 	    {TABLE("`a` int", "\n/*!50100 PARTITION BY HASH (id)\nPARTITIONS 2 */"),
 	     TABLE("`a` int", "\n PARTITION BY HASH (id) PARTITIONS 2")},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(pairs); i++) {
-		expect(printed_table_difference(pairs[i][0], pairs[i][1]), NULL);
-		expect(printed_table_difference(pairs[i][1], pairs[i][0]), NULL);
+	for (size_t i = 0; i < countof(pairs); i++) {
+		expect(printed_table_difference(pairs[i][0], pairs[i][1]), nullptr);
+		expect(printed_table_difference(pairs[i][1], pairs[i][0]), nullptr);
 	}
 }
 
@@ -43,7 +43,7 @@ TEST(what_has_no_rule_differs_if_it_is_printed_otherwise)
 	    {TABLE("`a` int", ""), TABLE("`a` int", " A_LATER_OPTION=1"), "its options differ"},
 	    {TABLE("`a` int", ""), TABLE("`a` int", "\n PARTITION BY KEY (`id`)"), "its partitions differ"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		expect(printed_table_difference(rows[i][0], rows[i][1]), rows[i][2]);
 }
 
@@ -53,7 +53,7 @@ TEST(a_text_that_is_cut_anywhere_is_harmless)
 	for (size_t length = 0; length < sizeof(whole); length++) {
 		_cleanup_free_ char *cut = str_ndup(whole, length);
 		free(printed_table_difference(whole, cut));
-		expect(printed_table_difference(cut, cut), NULL);
+		expect(printed_table_difference(cut, cut), nullptr);
 	}
 }
 
@@ -65,7 +65,7 @@ static uint64_t digest_of(const char *column, const char *value)
 TEST(a_digest_has_all_columns_but_those_that_rightly_differ)
 {
 	assert_true(digest_of("Timestamp", "1") == digest_of("Timestamp", "2"));
-	assert_true(digest_of("New_priv", "N") == digest_of("Other_priv", NULL));
+	assert_true(digest_of("New_priv", "N") == digest_of("Other_priv", nullptr));
 	assert_true(digest_of("printed_type", "int(11)") == digest_of("printed_type", "int"));
 	assert_true(digest_of("New_priv", "Y") != digest_of("Other_priv", "Y"));
 }
@@ -109,12 +109,12 @@ TEST(a_node_that_was_not_compared_goes_on_differing)
 	assert_string_equal(differing.differences[0].statements, "ALTER USER `app`@`%` IDENTIFIED BY '...';");
 	object_findings_add_gap(&absent, GROUP_ACCOUNTS, UNCOMPARED_LAG);
 	const struct object_findings *const looks[] = {&differing, &absent, &(struct object_findings){.node = "node2"}};
-	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++) {
+	for (size_t i = 0; i < countof(looks); i++) {
 		_cleanup_free_ char *text = objects_summary_format(1 + i, "node1", looks[i], 1, &summary);
 		objects_summary_take_newer(&summary, text);
 		objects_summary_take_newer(&summary, "at=9 reference=node1 differing=node3");
-		expect(str_dup(summary.differing), i < 2 ? "node2" : NULL);
-		expect(str_dup(summary.example), i < 2 ? "the account `app`@`%`" : NULL);
+		expect(str_dup(summary.differing), i < 2 ? "node2" : nullptr);
+		expect(str_dup(summary.example), i < 2 ? "the account `app`@`%`" : nullptr);
 	}
 }
 
@@ -128,5 +128,5 @@ int main(void)
 	    cmocka_unit_test(only_a_mismatch_that_stands_still_is_steady),
 	    cmocka_unit_test(a_node_that_was_not_compared_goes_on_differing),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

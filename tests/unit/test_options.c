@@ -34,7 +34,7 @@ static void assert_check(const struct dialect *d, const char *printed, const cha
 	struct error err = {.sentence = ""};
 	int rc = user_options_check(&config, d, &list, &err);
 
-	if ((rc == 0) != (part == NULL) || (part && !strstr(err.sentence, part)))
+	if ((rc == 0) != (part == nullptr) || (part && !strstr(err.sentence, part)))
 		fail_msg("%s: %d %s", printed, rc, err.sentence);
 	if (rc)
 		assert_int_equal(err.code, OCF_ERR_ARGS);
@@ -92,9 +92,9 @@ TEST(an_option_that_breaks_a_promise_is_refused_by_any_of_its_names)
 	assert_check(MYSQL84, "--replica_exec_mode=IDEMPOTENT", "STRICT is needed");
 	/* The last word counts, whichever of its names it has. */
 	assert_check(MYSQL84, "--replica_exec_mode=STRICT --slave-exec-mode=IDEMPOTENT", "STRICT is needed");
-	assert_check(MYSQL84, "--slave-exec-mode=IDEMPOTENT --replica_exec_mode=strict", NULL);
+	assert_check(MYSQL84, "--slave-exec-mode=IDEMPOTENT --replica_exec_mode=strict", nullptr);
 	assert_check(MYSQL57, "--binlog-error-action=IGNORE_ERROR", "ABORT_SERVER is needed");
-	assert_check(MARIADB, "--binlog-format=MIXED --innodb-flush-method=O_DIRECT --innodb-force-recovery=0", NULL);
+	assert_check(MARIADB, "--binlog-format=MIXED --innodb-flush-method=O_DIRECT --innodb-force-recovery=0", nullptr);
 	assert_check(MARIADB, "--innodb-flush-method=nosync", "on the disk");
 	assert_check(MYSQL84, "--innodb-flush-method=littlesync", "on the disk");
 	assert_check(MYSQL84, "--innodb-force-recovery=1", "look complete");
@@ -117,18 +117,18 @@ TEST(a_variable_that_was_set_against_a_law_is_told_with_what_to_do)
 {
 	assert_contradiction("sync_binlog", "0", "somebody has set sync_binlog=0: SET GLOBAL sync_binlog=1, because");
 	assert_contradiction("slave_exec_mode", "IDEMPOTENT", "SET GLOBAL slave_exec_mode=STRICT");
-	assert_contradiction("sync_binlog", "1", NULL);
-	assert_contradiction("slave_exec_mode", "STRICT", NULL);
+	assert_contradiction("sync_binlog", "1", nullptr);
+	assert_contradiction("slave_exec_mode", "STRICT", nullptr);
 	/* Nobody's, and the agent's own: what it sets it looks at by itself. */
-	assert_contradiction("max_connections", "0", NULL);
-	assert_contradiction("read_only", "0", NULL);
+	assert_contradiction("max_connections", "0", nullptr);
+	assert_contradiction("read_only", "0", nullptr);
 }
 
 TEST(tls_verify_has_certificates_without_being_told_where)
 {
-	char *const verify[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_tls=Verify", NULL};
+	char *const verify[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_tls=Verify", nullptr};
 	char *const encrypt[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_tls=yes", (char *)"OCF_RESKEY_certificates=/c",
-				 NULL};
+				 nullptr};
 	_cleanup_(config_clear) struct config first = {0}, second = {0};
 	struct error err;
 
@@ -140,7 +140,7 @@ TEST(tls_verify_has_certificates_without_being_told_where)
 
 static bool is_given_our_ca(const struct dialect *server, const char *said)
 {
-	char *const env[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_certificates=/c", NULL};
+	char *const env[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_certificates=/c", nullptr};
 	_cleanup_(config_clear) struct config config = {0};
 	_cleanup_(user_options_clear) struct user_options list = options(said);
 	struct error err;
@@ -188,11 +188,11 @@ TEST(a_server_that_requires_tls_is_refused_where_the_nodes_have_none)
 
 TEST(a_file_that_agrees_or_is_of_the_other_server_is_fine)
 {
-	assert_check(MYSQL84, "", NULL);
-	assert_check(MYSQL84, "--gtid-mode=on --sync-binlog=1 --log-bin=my-binlog --log-replica-updates=1 --relay-log-recovery=0", NULL);
-	assert_check(MYSQL84, "--sync-binlog=0 --sync-binlog=1", NULL);
-	assert_check(MYSQL84, "--gtid-strict-mode=0 --read-only=0 --server-id=0", NULL);
-	assert_check(MARIADB, "--gtid-mode=OFF --log-bin --relay-log-recovery=1", NULL);
+	assert_check(MYSQL84, "", nullptr);
+	assert_check(MYSQL84, "--gtid-mode=on --sync-binlog=1 --log-bin=my-binlog --log-replica-updates=1 --relay-log-recovery=0", nullptr);
+	assert_check(MYSQL84, "--sync-binlog=0 --sync-binlog=1", nullptr);
+	assert_check(MYSQL84, "--gtid-strict-mode=0 --read-only=0 --server-id=0", nullptr);
+	assert_check(MARIADB, "--gtid-mode=OFF --log-bin --relay-log-recovery=1", nullptr);
 }
 
 TEST(what_the_agent_sets_nobody_else_does)
@@ -247,31 +247,31 @@ static void assert_expiry(unsigned int patch, enum gtid_flavour flavour, unsigne
 TEST(binary_logs_expire_as_the_user_has_it_or_as_the_server_does_by_itself)
 {
 	EXPIRY57("", "10");
-	EXPIRY57("--log-bin=/logs/bin", NULL);
+	EXPIRY57("--log-bin=/logs/bin", nullptr);
 	EXPIRY57("--expire-logs-days=10", "10");
 	EXPIRY8028("", "2592000");
 	EXPIRY8028("--binlog-expire-logs-seconds=3600", "3600");
 	EXPIRY8028("--expire_logs_days=2", "172800");
 	EXPIRY8028("--binlog-expire-logs-seconds=3600 --expire_logs_days=2", "3600");
-	EXPIRY8028("--binlog-expire-logs-seconds=0", NULL);
+	EXPIRY8028("--binlog-expire-logs-seconds=0", nullptr);
 	EXPIRY84("", "1");
-	EXPIRY84("--binlog-expire-logs-seconds=0", NULL);
-	EXPIRY84("--binlog-expire-logs-auto-purge=OFF", NULL);
-	EXPIRY84("--skip-binlog-expire-logs-auto-purge", NULL);
+	EXPIRY84("--binlog-expire-logs-seconds=0", nullptr);
+	EXPIRY84("--binlog-expire-logs-auto-purge=OFF", nullptr);
+	EXPIRY84("--skip-binlog-expire-logs-auto-purge", nullptr);
 	EXPIRY84("--binlog-expire-logs-auto-purge=ON --binlog-expire-logs-seconds=60", "1");
-	EXPIRY105("--log-bin --expire_logs_days = 10", NULL); /* not as the server prints it */
+	EXPIRY105("--log-bin --expire_logs_days = 10", nullptr); /* not as the server prints it */
 	EXPIRY105("--expire_logs_days=10", "10");
 	EXPIRY1011("", "864000");
-	EXPIRY1011("--log-bin", NULL);
-	EXPIRY1011("--expire_logs_days=0", NULL);
+	EXPIRY1011("--log-bin", nullptr);
+	EXPIRY1011("--expire_logs_days=0", nullptr);
 	EXPIRY1011("--expire_logs_days=10", "864000");
 	EXPIRY1011("--expire_logs_days=0.5", "43200");
 	EXPIRY1011("--binlog-expire-logs-seconds=60 --expire_logs_days=1", "86400");
 	EXPIRY1011("--expire_logs_days=1 --binlog-expire-logs-seconds=60", "60");
-	EXPIRY1011("--expire_logs_days=1 --binlog-expire-logs-seconds=0", NULL);
-	EXPIRY1011("--binlog-expire-logs-seconds=1K", NULL);
-	EXPIRY1011("--expire_logs_days=1.", NULL);
-	EXPIRY1011("--expire_logs_days=-1", NULL);
+	EXPIRY1011("--expire_logs_days=1 --binlog-expire-logs-seconds=0", nullptr);
+	EXPIRY1011("--binlog-expire-logs-seconds=1K", nullptr);
+	EXPIRY1011("--expire_logs_days=1.", nullptr);
+	EXPIRY1011("--expire_logs_days=-1", nullptr);
 }
 
 TEST(the_server_id_is_the_users_or_the_clusters_node_number)
@@ -300,7 +300,7 @@ static bool has(char *const *argv, const char *item)
 
 static char **argv_with(const struct dialect *d, const char *printed, const char *additional, enum launch_as as, const char *parameter)
 {
-	const char *env[] = {"OCF_RESKEY_CRM_meta_on_node=node1", "OCF_RESKEY_CRM_meta_on_node_uuid=3", parameter, NULL};
+	const char *env[] = {"OCF_RESKEY_CRM_meta_on_node=node1", "OCF_RESKEY_CRM_meta_on_node_uuid=3", parameter, nullptr};
 	struct config config;
 	struct error err;
 	struct user_options list = options(printed);
@@ -317,7 +317,7 @@ static char **argv_of_two(const struct dialect *d, const char *printed, const ch
 {
 	static const char *const usual[] = {"OCF_RESKEY_CRM_meta_on_node=node1", "OCF_RESKEY_CRM_meta_clone_max=2",
 					    "OCF_RESKEY_CRM_meta_notify=true", "OCF_RESKEY_credentials=/c"};
-	const char *env[] = {usual[0], usual[1], usual[2], usual[3], keep, NULL};
+	const char *env[] = {usual[0], usual[1], usual[2], usual[3], keep, nullptr};
 	struct config config;
 	struct error err;
 	struct user_options list = options(printed);
@@ -331,7 +331,7 @@ static char **argv_of_two(const struct dialect *d, const char *printed, const ch
 
 static char **argv_of(const struct dialect *d, const char *printed, const char *additional, enum launch_as as)
 {
-	return argv_with(d, printed, additional, as, NULL);
+	return argv_with(d, printed, additional, as, nullptr);
 }
 
 /* Expects these paths, joined by spaces, from a table with these values of log-bin, log-bin-index, relay-log and relay-log-index. */
@@ -392,8 +392,8 @@ TEST(a_server_starts_read_only_and_with_what_the_laws_need)
 {
 	const struct dialect *const all[] = {MYSQL57, MYSQL84, MARIADB};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(all); i++) {
-		char **argv = argv_of(all[i], "--read-only=0 --skip-slave-start=0", NULL, LAUNCH_PLAIN);
+	for (size_t i = 0; i < countof(all); i++) {
+		char **argv = argv_of(all[i], "--read-only=0 --skip-slave-start=0", nullptr, LAUNCH_PLAIN);
 
 		assert_true(has(argv, "--read_only=ON"));
 		assert_true(has(argv, "--skip_slave_start=ON") || has(argv, "--skip_replica_start=ON"));
@@ -410,8 +410,8 @@ TEST(a_server_starts_read_only_and_with_what_the_laws_need)
 
 TEST(each_server_gets_its_own_words)
 {
-	char **old = argv_of(MYSQL57, "", NULL, LAUNCH_BEHIND_PRIMARY), **new = argv_of(MYSQL84, "", NULL, LAUNCH_BEHIND_PRIMARY);
-	char **mariadb = argv_of(MARIADB, "", NULL, LAUNCH_BEHIND_PRIMARY);
+	char **old = argv_of(MYSQL57, "", nullptr, LAUNCH_BEHIND_PRIMARY), **new = argv_of(MYSQL84, "", nullptr, LAUNCH_BEHIND_PRIMARY);
+	char **mariadb = argv_of(MARIADB, "", nullptr, LAUNCH_BEHIND_PRIMARY);
 
 	assert_true(has(old, "--gtid_mode=ON") && has(new, "--gtid_mode=ON") && !has(mariadb, "--gtid_mode=ON"));
 	assert_true(has(old, "--loose-rpl_semi_sync_master_wait_point=AFTER_SYNC"));
@@ -428,9 +428,9 @@ TEST(each_server_gets_its_own_words)
 
 TEST(semisync_under_its_first_names_gives_way)
 {
-	char **plain = argv_of(MYSQL84, "", NULL, LAUNCH_PLAIN),
-	     **named = argv_of(MYSQL84, "--rpl-semi-sync-master-timeout=1000", NULL, LAUNCH_PLAIN),
-	     **old = argv_of(dialect(GTID_FLAVOUR_MYSQL, 5, 7), "--rpl-semi-sync-master-timeout=1000", NULL, LAUNCH_PLAIN);
+	char **plain = argv_of(MYSQL84, "", nullptr, LAUNCH_PLAIN),
+	     **named = argv_of(MYSQL84, "--rpl-semi-sync-master-timeout=1000", nullptr, LAUNCH_PLAIN),
+	     **old = argv_of(dialect(GTID_FLAVOUR_MYSQL, 5, 7), "--rpl-semi-sync-master-timeout=1000", nullptr, LAUNCH_PLAIN);
 	assert_true(has(plain, "--loose-rpl_semi_sync_master=OFF") && !has(plain, "--plugin-load-add=semisync_master.so"));
 	assert_true(has(named, "--loose-rpl_semi_sync_slave=OFF") && has(named, "--plugin-load-add=semisync_master.so"));
 	assert_false(has(old, "--loose-rpl_semi_sync_master=OFF"));
@@ -451,32 +451,32 @@ static bool is_passed(const struct dialect *d, const char *printed, const char *
 TEST(the_format_is_row_unless_a_parameter_says_otherwise)
 {
 	static const char off[] = "OCF_RESKEY_prefer_row_format=false", row[] = "--binlog-format=ROW";
-	assert_true(is_passed(MARIADB, "", NULL, NULL, row));
-	assert_true(is_passed(MARIADB, "--binlog-format=mixed", NULL, NULL, row));
-	assert_true(is_passed(MYSQL84, "--binlog-format=statement", NULL, NULL, row));
-	assert_false(is_passed(MYSQL84, "", NULL, NULL, row));
-	assert_false(is_passed(MARIADB, "--binlog-format=mixed", NULL, off, row));
-	assert_true(is_passed(MARIADB, "--binlog-format=statement", NULL, off, "--binlog-format=MIXED"));
-	assert_false(is_passed(MARIADB, "--binlog_format=MIXED", "--binlog_format=MIXED", NULL, row));
+	assert_true(is_passed(MARIADB, "", nullptr, nullptr, row));
+	assert_true(is_passed(MARIADB, "--binlog-format=mixed", nullptr, nullptr, row));
+	assert_true(is_passed(MYSQL84, "--binlog-format=statement", nullptr, nullptr, row));
+	assert_false(is_passed(MYSQL84, "", nullptr, nullptr, row));
+	assert_false(is_passed(MARIADB, "--binlog-format=mixed", nullptr, off, row));
+	assert_true(is_passed(MARIADB, "--binlog-format=statement", nullptr, off, "--binlog-format=MIXED"));
+	assert_false(is_passed(MARIADB, "--binlog_format=MIXED", "--binlog_format=MIXED", nullptr, row));
 }
 
 TEST(a_server_without_a_binary_log_of_its_own_gets_what_makes_up_for_it)
 {
 	static const char trust[] = "--" TRUST_VARIABLE "=ON", expiry[] = "--binlog_expire_logs_seconds=864000";
-	assert_true(is_passed(MARIADB, "", NULL, NULL, trust));
-	assert_true(is_passed(dialect(GTID_FLAVOUR_MYSQL, 5, 7), "", NULL, NULL, trust));
-	assert_false(is_passed(MYSQL84, "", NULL, NULL, trust));
-	assert_false(is_passed(MARIADB, "--log-bin-trust-function-creators=0", NULL, NULL, trust));
-	assert_false(is_passed(MARIADB, "--skip-log-bin-trust-function-creators", NULL, NULL, trust));
-	assert_true(is_passed(MARIADB, "", NULL, NULL, expiry));
-	assert_false(is_passed(MARIADB, "--log-bin", NULL, NULL, expiry));
+	assert_true(is_passed(MARIADB, "", nullptr, nullptr, trust));
+	assert_true(is_passed(dialect(GTID_FLAVOUR_MYSQL, 5, 7), "", nullptr, nullptr, trust));
+	assert_false(is_passed(MYSQL84, "", nullptr, nullptr, trust));
+	assert_false(is_passed(MARIADB, "--log-bin-trust-function-creators=0", nullptr, nullptr, trust));
+	assert_false(is_passed(MARIADB, "--skip-log-bin-trust-function-creators", nullptr, nullptr, trust));
+	assert_true(is_passed(MARIADB, "", nullptr, nullptr, expiry));
+	assert_false(is_passed(MARIADB, "--log-bin", nullptr, nullptr, expiry));
 }
 
 TEST(a_command_line_is_outdated_only_by_what_takes_a_restart)
 {
-	char **wanted = argv_of(MARIADB, "--event-scheduler=ON", NULL, LAUNCH_PLAIN);
-	char **alike = argv_with(MARIADB, "--event-scheduler=ON", NULL, LAUNCH_BEHIND_PRIMARY, "OCF_RESKEY_manage_events=false");
-	char **mixed = argv_with(MARIADB, "", NULL, LAUNCH_PLAIN, "OCF_RESKEY_prefer_row_format=false");
+	char **wanted = argv_of(MARIADB, "--event-scheduler=ON", nullptr, LAUNCH_PLAIN);
+	char **alike = argv_with(MARIADB, "--event-scheduler=ON", nullptr, LAUNCH_BEHIND_PRIMARY, "OCF_RESKEY_manage_events=false");
+	char **mixed = argv_with(MARIADB, "", nullptr, LAUNCH_PLAIN, "OCF_RESKEY_prefer_row_format=false");
 	assert_false(server_argv_is_outdated(alike, wanted));
 	assert_true(server_argv_is_outdated(mixed, wanted));
 	assert_true(server_argv_is_outdated(wanted, mixed));
@@ -489,10 +489,10 @@ TEST(what_a_file_may_not_bring_in_is_overruled)
 {
 	char **mysql = argv_of(MYSQL84, "--init-file=/x.sql --performance-schema=OFF --plugin-load-add=semisync_source.so",
 			       "--plugin-load=a.so", LAUNCH_PLAIN),
-	     **mariadb = argv_of(MARIADB, "--init-file=/x.sql --relay-log-purge=0 --max-connect-errors=5 --binlog-format=statement", NULL,
-				 LAUNCH_PLAIN),
-	     **newer = argv_of(dialect(GTID_FLAVOUR_MARIADB, 11, 4), "", NULL, LAUNCH_PLAIN),
-	     **told = argv_of(dialect(GTID_FLAVOUR_MARIADB, 11, 8), "--slave-connections-needed-for-purge=2", NULL, LAUNCH_PLAIN);
+	     **mariadb = argv_of(MARIADB, "--init-file=/x.sql --relay-log-purge=0 --max-connect-errors=5 --binlog-format=statement",
+				 nullptr, LAUNCH_PLAIN),
+	     **newer = argv_of(dialect(GTID_FLAVOUR_MARIADB, 11, 4), "", nullptr, LAUNCH_PLAIN),
+	     **told = argv_of(dialect(GTID_FLAVOUR_MARIADB, 11, 8), "--slave-connections-needed-for-purge=2", nullptr, LAUNCH_PLAIN);
 	size_t theirs = 0, ours = 0;
 
 	assert_true(has(mysql, "--init_file=/dev/null") && has(mariadb, "--init_file=/dev/null"));
@@ -521,7 +521,7 @@ TEST(a_crashed_mariadb_drops_what_is_undecided_only_behind_another_primary)
 	static const char option[] = "--rpl_semi_sync_slave_enabled=";
 
 	for (int as = LAUNCH_PLAIN; as <= LAUNCH_BEHIND_PRIMARY; as++) {
-		char **argv = argv_of(MARIADB, "--rpl-semi-sync-slave-enabled", NULL, (enum launch_as)as);
+		char **argv = argv_of(MARIADB, "--rpl-semi-sync-slave-enabled", nullptr, (enum launch_as)as);
 		const char *last = "";
 
 		for (size_t i = 0; argv[i]; i++)
@@ -540,13 +540,13 @@ TEST(appliers_work_in_parallel_unless_the_user_has_chosen_how)
 	    "--loose-transaction_write_set_extraction=XXHASH64", "--loose-binlog_transaction_dependency_tracking=WRITESET"};
 	static const char *const chosen[] = {"--replica-parallel-workers=2", "--slave_parallel_workers=2", "--slave-parallel-type=DATABASE",
 					     "--transaction_write_set_extraction=OFF"};
-	char **argv = argv_of(MYSQL84, "", NULL, LAUNCH_PLAIN);
-	for (size_t i = 0; i < ARRAY_LENGTH(given); i++)
+	char **argv = argv_of(MYSQL84, "", nullptr, LAUNCH_PLAIN);
+	for (size_t i = 0; i < countof(given); i++)
 		assert_true(has(argv, given[i]));
 	argv_free(argv);
-	for (size_t i = 0; i < ARRAY_LENGTH(chosen); i++) {
-		argv = argv_of(MYSQL84, chosen[i], NULL, LAUNCH_PLAIN);
-		for (size_t g = 0; g < ARRAY_LENGTH(given); g++)
+	for (size_t i = 0; i < countof(chosen); i++) {
+		argv = argv_of(MYSQL84, chosen[i], nullptr, LAUNCH_PLAIN);
+		for (size_t g = 0; g < countof(given); g++)
 			assert_false(has(argv, given[g]));
 		argv_free(argv);
 	}
@@ -560,7 +560,8 @@ TEST(the_users_choice_stands_where_no_law_is_concerned_and_ours_comes_last)
 
 	assert_false(has(argv, "--log_bin=binlog"));
 	assert_false(has(argv, "--bind_address=*"));
-	char **replica = argv_of(MARIADB, "", NULL, LAUNCH_PLAIN), **slower = argv_of(MARIADB, "--slave-parallel-threads=2", NULL, LAUNCH_PLAIN);
+	char **replica = argv_of(MARIADB, "", nullptr, LAUNCH_PLAIN),
+	     **slower = argv_of(MARIADB, "--slave-parallel-threads=2", nullptr, LAUNCH_PLAIN);
 	assert_true(has(replica, "--slave_parallel_threads=64") && !has(slower, "--slave_parallel_threads=64"));
 	argv_free(replica);
 	argv_free(slower);
@@ -578,8 +579,8 @@ TEST(the_users_choice_stands_where_no_law_is_concerned_and_ours_comes_last)
 
 TEST(the_directories_of_the_agent_are_no_schemas)
 {
-	char **mariadb = argv_of(MARIADB, "", NULL, LAUNCH_PLAIN), **older = argv_of(MYSQL57, "", NULL, LAUNCH_PLAIN),
-	     **newer = argv_of(MYSQL84, "", NULL, LAUNCH_PLAIN);
+	char **mariadb = argv_of(MARIADB, "", nullptr, LAUNCH_PLAIN), **older = argv_of(MYSQL57, "", nullptr, LAUNCH_PLAIN),
+	     **newer = argv_of(MYSQL84, "", nullptr, LAUNCH_PLAIN);
 
 	assert_true(has(mariadb, "--ignore-db-dirs=" OWN_COPY));
 	assert_true(has(older, "--ignore-db-dir=" OWN_COPY));
@@ -593,8 +594,8 @@ TEST(what_a_power_cut_of_all_nodes_must_not_take_is_on_the_disk_when_it_is_ackno
 {
 	const struct dialect *const all[] = {MYSQL57, MYSQL84, MARIADB};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(all); i++) {
-		char **usual = argv_with(all[i], "", NULL, LAUNCH_PLAIN, "OCF_RESKEY_power_safe=false");
+	for (size_t i = 0; i < countof(all); i++) {
+		char **usual = argv_with(all[i], "", nullptr, LAUNCH_PLAIN, "OCF_RESKEY_power_safe=false");
 		char **safe = argv_of(all[i], "--sync-relay-log=10000", "--sync-relay-log=0", LAUNCH_PLAIN);
 		size_t theirs = 0, ours = 0;
 
@@ -621,18 +622,18 @@ TEST(a_server_that_may_miss_a_member_purges_nothing_when_it_starts)
 		const char *printed, *keep, *expected;
 		bool mariadb, held;
 	} rows[] = {
-	    {"", NULL, "--binlog_expire_logs_auto_purge=0", false, true},
-	    {"--binlog-expire-logs-seconds=60", NULL, "--binlog_expire_logs_auto_purge=0", false, true},
-	    {"--binlog-expire-logs-auto-purge=OFF", NULL, "--binlog_expire_logs_auto_purge=0", false, false},
+	    {"", nullptr, "--binlog_expire_logs_auto_purge=0", false, true},
+	    {"--binlog-expire-logs-seconds=60", nullptr, "--binlog_expire_logs_auto_purge=0", false, true},
+	    {"--binlog-expire-logs-auto-purge=OFF", nullptr, "--binlog_expire_logs_auto_purge=0", false, false},
 	    {"", "OCF_RESKEY_binlog_keep=0", "--binlog_expire_logs_auto_purge=0", false, false},
-	    {"", NULL, "--binlog_expire_logs_seconds=0", true, true},
-	    {"--log-bin", NULL, "--binlog_expire_logs_seconds=0", true, false},
-	    {"--expire_logs_days=10", NULL, "--binlog_expire_logs_seconds=0", true, true},
-	    {"--expire_logs_days=10", NULL, "--expire_logs_days=0", true, true},
+	    {"", nullptr, "--binlog_expire_logs_seconds=0", true, true},
+	    {"--log-bin", nullptr, "--binlog_expire_logs_seconds=0", true, false},
+	    {"--expire_logs_days=10", nullptr, "--binlog_expire_logs_seconds=0", true, true},
+	    {"--expire_logs_days=10", nullptr, "--expire_logs_days=0", true, true},
 	    {"--expire_logs_days=10", "OCF_RESKEY_binlog_keep=0", "--binlog_expire_logs_seconds=0", true, false},
 	};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		char **argv = argv_of_two(rows[i].mariadb ? MARIADB : MYSQL84, rows[i].printed, rows[i].keep);
 
 		if (has(argv, rows[i].expected) != rows[i].held)
@@ -640,15 +641,20 @@ TEST(a_server_that_may_miss_a_member_purges_nothing_when_it_starts)
 		argv_free(argv);
 	}
 	/* Alone there is nobody to miss. */
-	char **alone = argv_of(MYSQL84, "", NULL, LAUNCH_PLAIN);
+	char **alone = argv_of(MYSQL84, "", nullptr, LAUNCH_PLAIN);
 	assert_false(has(alone, "--binlog_expire_logs_auto_purge=0"));
 	argv_free(alone);
 }
 
 static char *foreseen(int (*look)(const struct config *, const struct user_options *, struct error *), const char *printed, const char *more)
 {
-	const char *env[] = {"OCF_RESKEY_CRM_meta_on_node=a", "OCF_RESKEY_CRM_meta_clone_max=3", "OCF_RESKEY_CRM_meta_notify=true",
-			     "OCF_RESKEY_credentials=/c", "OCF_RESKEY_config=/F", more, NULL};
+	const char *env[] = {"OCF_RESKEY_CRM_meta_on_node=a",
+			     "OCF_RESKEY_CRM_meta_clone_max=3",
+			     "OCF_RESKEY_CRM_meta_notify=true",
+			     "OCF_RESKEY_credentials=/c",
+			     "OCF_RESKEY_config=/F",
+			     more,
+			     nullptr};
 	struct user_options list = options(printed);
 	struct config config;
 	struct error err;
@@ -665,13 +671,13 @@ TEST(what_belongs_to_a_parameter_is_found_where_the_file_says_otherwise)
 	static const struct {
 		const char *printed, *more, *said;
 	} rows[] = {
-	    {"--datadir=/var/lib/mysql/ --port=3306 --socket=/run/mysqld/mysqld.sock", NULL, ""},
+	    {"--datadir=/var/lib/mysql/ --port=3306 --socket=/run/mysqld/mysqld.sock", nullptr, ""},
 	    {"--datadir=/srv/mysql", "OCF_RESKEY_datadir=/srv/mysql", ""},
-	    {"--datadir=/srv/mysql", NULL, "/F says datadir=/srv/mysql: set the parameter datadir to that"},
-	    {"--port=3306 --port=3307", NULL, "/F says port=3307: set the parameter port"},
-	    {"--socket=/tmp/mysql.sock", NULL, "/F says socket=/tmp/mysql.sock: set the parameter socket"},
+	    {"--datadir=/srv/mysql", nullptr, "/F says datadir=/srv/mysql: set the parameter datadir to that"},
+	    {"--port=3306 --port=3307", nullptr, "/F says port=3307: set the parameter port"},
+	    {"--socket=/tmp/mysql.sock", nullptr, "/F says socket=/tmp/mysql.sock: set the parameter socket"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *said = foreseen(options_foresee_parameters, rows[i].printed, rows[i].more);
 		if (!str_starts(said, rows[i].said) || (!*rows[i].said && *said))
 			fail_msg("%s: %s", rows[i].printed, said);
@@ -683,13 +689,13 @@ TEST(what_keeps_the_other_nodes_out_is_found)
 	static const struct {
 		const char *printed, *more, *said;
 	} rows[] = {
-	    {"--bind-address=127.0.0.1 --bind-address=*", NULL, ""},
-	    {"--bind-address=127.0.0.1", NULL, "/F says bind_address=127.0.0.1: add --bind-address=*"},
+	    {"--bind-address=127.0.0.1 --bind-address=*", nullptr, ""},
+	    {"--bind-address=127.0.0.1", nullptr, "/F says bind_address=127.0.0.1: add --bind-address=*"},
 	    {"--bind-address=127.0.0.1", "OCF_RESKEY_replication_address=tunnel", ""},
-	    {"--skip-networking", NULL, "/F says skip_networking: remove the line"},
-	    {"--skip-networking=0", NULL, ""},
+	    {"--skip-networking", nullptr, "/F says skip_networking: remove the line"},
+	    {"--skip-networking=0", nullptr, ""},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *said = foreseen(options_foresee_network, rows[i].printed, rows[i].more);
 		if (!str_starts(said, rows[i].said) || (!*rows[i].said && *said))
 			fail_msg("%s: %s", rows[i].printed, said);
@@ -733,5 +739,5 @@ int main(void)
 	    cmocka_unit_test(what_keeps_the_other_nodes_out_is_found),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -15,7 +15,7 @@ static char dir[] = "/tmp/systole-origins-XXXXXX", top[] = "my.cnf";
 static void put(const char *name, const char *text)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", dir, name);
-	assert_int_equal(file_write(path, text, 0600, NULL), 0);
+	assert_int_equal(file_write(path, text, 0600, nullptr), 0);
 }
 
 /* The caller frees. */
@@ -43,11 +43,11 @@ TEST(the_last_file_that_says_it_to_the_server_is_named)
 	put("conf.d/a.cnf", "[MySQLd]\r\n  port = 1\r\nloose-sync-binlog=1\r\nsocket=/t\r\n");
 	put("conf.d/b.cnf", "[mariadb-10.11]\nsync_binlog=0 # fast\nskip-log-bin\n#port=3\n[mariadb-dump]\nport=4\n[client]\nport=5\n");
 	put("conf.d/c.cnf.old", "[mysqld]\nport=6\n");
-	expect("port", NULL, "conf.d/a.cnf");
-	expect("sync_binlog", NULL, "conf.d/b.cnf");
-	expect("log_bin", NULL, "conf.d/b.cnf");
-	expect("socket", NULL, "my.cnf");
-	expect("datadir", NULL, "my.cnf");
+	expect("port", nullptr, "conf.d/a.cnf");
+	expect("sync_binlog", nullptr, "conf.d/b.cnf");
+	expect("log_bin", nullptr, "conf.d/b.cnf");
+	expect("socket", nullptr, "my.cnf");
+	expect("datadir", nullptr, "my.cnf");
 	expect("port", additional, "parameter additional_parameters");
 }
 
@@ -60,12 +60,12 @@ TEST(lines_that_end_with_cr_alone_are_found_in_an_included_file)
 	const struct config config = {.config = top};
 	struct error err = {0};
 	put("my.cnf", "[mysqld]\n!include site.cnf\n");
-	for (size_t i = 0; i < ARRAY_LENGTH(hiding); i++) {
+	for (size_t i = 0; i < countof(hiding); i++) {
 		put("site.cnf", hiding[i]);
 		assert_int_equal(origins_check_line_ends(&config, &err), -1);
 		assert_true(str_starts(err.sentence, "lines of site.cnf end with CR alone"));
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(sound); i++) {
+	for (size_t i = 0; i < countof(sound); i++) {
 		put("site.cnf", sound[i]);
 		assert_int_equal(origins_check_line_ends(&config, &err), 0);
 	}
@@ -79,9 +79,9 @@ TEST(random_files_that_include_themselves_name_no_other)
 	for (unsigned int round = 0; round < 300; round++) {
 		_cleanup_strbuf_ struct strbuf text = {0};
 		for (unsigned int i = 0; i < 30; i++)
-			strbuf_add(&text, pieces[(size_t)rand_r(&seed) % ARRAY_LENGTH(pieces)]);
+			strbuf_add(&text, pieces[(size_t)rand_r(&seed) % countof(pieces)]);
 		put("my.cnf", text.text);
-		expect("port", NULL, "my.cnf");
+		expect("port", nullptr, "my.cnf");
 	}
 }
 
@@ -94,6 +94,6 @@ int main(void)
 	};
 	struct error err;
 	assert_true(mkdtemp(dir) && chdir(dir) == 0 && mkdir("conf.d", 0700) == 0);
-	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 	return tree_remove("/tmp", dir + strlen("/tmp/"), &err) || failed;
 }

@@ -178,7 +178,7 @@ TEST(nobody_takes_over_in_maintenance_or_without_notifications)
 
 static void assert_notes(const struct overview *overview, const char *wanted)
 {
-	struct notes notes = notes_collect(&overview->databases[0], NULL);
+	struct notes notes = notes_collect(&overview->databases[0], nullptr);
 	struct strbuf all = {0};
 	for (size_t i = 0; i < notes.count; i++)
 		strbuf_addf(&all, "%s%s: %s\n%s%s", notes.items[i].nodes, notes.items[i].unfit ? " (unfit)" : "", notes.items[i].text,
@@ -200,7 +200,7 @@ TEST(a_result_that_is_also_why_a_node_is_unfit_is_said_once)
 	struct overview overview = overview_of("", IS("systole-db", "5.2:majority:3:db1"), THREE);
 	struct node_view *node = database_node(&overview.databases[0], "db3");
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_RECOVERING});
-	agent_says(&overview, "db3", NULL, "it is recovering");
+	agent_says(&overview, "db3", nullptr, "it is recovering");
 	str_set(&node->result, "it is recovering");
 	node->result_at = node->since + 1;
 	assert_notes(&overview, "db3 (unfit): it is recovering\n");
@@ -213,12 +213,12 @@ TEST(a_trouble_does_not_hide_a_failed_backup)
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
 	str_set(&database_node(&overview.databases[0], "db2")->note, "the automatic backup has failed here");
 	assert_notes(&overview, "db2: the automatic backup has failed here\n");
-	agent_says(&overview, "db2", "the TLS certificate expires", NULL);
+	agent_says(&overview, "db2", "the TLS certificate expires", nullptr);
 	str_set(&database_node(&overview.databases[0], "db3")->note, "the automatic backup has failed here");
 	assert_notes(&overview, "db2: the TLS certificate expires\ndb2, db3: the automatic backup has failed here\n");
-	agent_says(&overview, "db3", "catching up; a failover would wait", NULL);
+	agent_says(&overview, "db3", "catching up; a failover would wait", nullptr);
 	str_set(&database_node(&overview.databases[0], "db3")->note, "a failover would wait");
-	str_set(&database_node(&overview.databases[0], "db2")->note, NULL);
+	str_set(&database_node(&overview.databases[0], "db2")->note, nullptr);
 	assert_notes(&overview, "db2: the TLS certificate expires\ndb3: catching up; a failover would wait\n");
 	overview_clear(&overview);
 }
@@ -233,7 +233,7 @@ TEST(what_is_wrong_is_said_once_with_what_to_type)
 		   "--name systole-db-fill --update yes",
 		   "its data is not the primary's");
 	assert_notes(&overview, "db3 (unfit): diverged: has 0-1-7 which the primary db1 lacks\nsystole rebuild db3\n");
-	agent_says(&overview, "db3", "not connected to the primary: Access denied for user 'r'@'db3'", NULL);
+	agent_says(&overview, "db3", "not connected to the primary: Access denied for user 'r'@'db3'", nullptr);
 	/* An older agent gives no id, and its words are not read. */
 	assert_notes(&overview, "db3: not connected to the primary: Access denied for user 'r'@'db3'\n");
 	overview.databases[0].nodes[2].trouble_id = REASON_REPLICATION_DENIED;
@@ -323,8 +323,8 @@ TEST(a_start_is_awaited_until_pacemaker_has_its_result)
 {
 	struct overview overview = overview_of("", "", MEMBER("db1", "", START("9", "0")) MEMBER("db2", "", START("-1", "193")));
 	roles_say(&overview, (const enum role[]){ROLE_REPLICA, ROLE_REPLICA, ROLE_UNKNOWN});
-	assert_null(why_not_started(NULL, database_node(&overview.databases[0], "db1")));
-	_cleanup_free_ char *why = why_not_started(NULL, database_node(&overview.databases[0], "db2"));
+	assert_null(why_not_started(nullptr, database_node(&overview.databases[0], "db1")));
+	_cleanup_free_ char *why = why_not_started(nullptr, database_node(&overview.databases[0], "db2"));
 	assert_non_null(why);
 	assert_string_equal(why, "its server is starting");
 	overview_clear(&overview);
@@ -340,7 +340,7 @@ TEST(prometheus_reads_what_each_node_is)
 	str_set(&overview.databases[0].nodes[0].trouble, "the disk of /var/lib/mysql is very slow");
 	overview.databases[0].nodes[0].trouble_id = REASON_DISK_FAULT;
 	str_set(&overview.databases[0].nodes[0].version, "0.4.1");
-	_cleanup_free_ char *text = metrics_text(&overview, NULL), *other = metrics_text(&overview, "shop");
+	_cleanup_free_ char *text = metrics_text(&overview, nullptr), *other = metrics_text(&overview, "shop");
 	static const char *const lines[] = {
 	    "systole_quorum{cluster=\"systole@db1\",database=\"db\"} 1\n",
 	    "systole_spare_nodes{cluster=\"systole@db1\",database=\"db\"} 0\n",
@@ -357,7 +357,7 @@ TEST(prometheus_reads_what_each_node_is)
 	    "systole_version_info{cluster=\"systole@db1\",database=\"db\",node=\"db1\",version=\"0.4.1\"} 1\n",
 	    "systole_version_info{cluster=\"systole@db1\",database=\"db\",node=\"db2\",version=\"unknown\"} 1\n",
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++)
+	for (size_t i = 0; i < countof(lines); i++)
 		if (!strstr(text, lines[i]))
 			fail_msg("there is no %s in:\n%s", lines[i], text);
 	assert_non_null(strstr(other, "# TYPE systole_state gauge\n"));
@@ -368,7 +368,7 @@ TEST(prometheus_reads_what_each_node_is)
 TEST(what_is_no_cib_is_an_error)
 {
 	static const char *const texts[] = {"", "<cib", "cibadmin: Transport endpoint is not connected"};
-	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		struct overview overview;
 		struct error err = {0};
 		assert_int_equal(overview_read(texts[i], &overview, &err), -1);
@@ -419,7 +419,7 @@ TEST(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb)
 TEST(the_overview_answers_questions_to_its_cib)
 {
 	struct overview overview;
-	assert_int_equal(overview_read("<cib><node id='1' uname='db1'/><node id='2' uname='db2'/></cib>", &overview, NULL), 0);
+	assert_int_equal(overview_read("<cib><node id='1' uname='db1'/><node id='2' uname='db2'/></cib>", &overview, nullptr), 0);
 	_cleanup_free_ char *name = overview_find(&overview, "string(/cib/node[@id='%d']/@uname)", 2);
 	assert_string_equal(name, "db2");
 	assert_null(overview_find(&overview, "string(/cib/node[@id='3']/@uname)"));
@@ -452,5 +452,5 @@ int main(void)
 	    cmocka_unit_test(the_overview_answers_questions_to_its_cib),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

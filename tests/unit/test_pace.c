@@ -67,7 +67,7 @@ static uint64_t backlog_ms(const struct world *world)
 TEST(the_backlog_is_bounded_and_commits_go_on_as_fast_as_the_replicas)
 {
 	static const uint64_t clients[] = {2, 16, 64, 300};
-	for (size_t i = 0; i < ARRAY_LENGTH(clients); i++) {
+	for (size_t i = 0; i < countof(clients); i++) {
 		struct world world = {.clients = clients[i], .natural = 2000, .speed = {500, 700}};
 		seconds_pass(&world, 60);
 		uint64_t most = 0, before = world.written;
@@ -111,7 +111,7 @@ TEST(a_slow_replica_beside_a_fast_one_slows_nobody)
 TEST(a_replica_that_is_new_may_keep_up_until_the_next_look_says_otherwise)
 {
 	struct pace looks[] = {{.at_ms = 1000, .written = 1000}, {.at_ms = 2000, .written = 3000}, {.at_ms = 3000, .written = 5000}};
-	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++) {
+	for (size_t i = 0; i < countof(looks); i++) {
 		for (size_t j = 0; j < (i ? REPLICAS : 1); j++) {
 			struct pace_replica *replica = pace_add(&looks[i], j ? "db3" : "db2", "10.0.0.2", 3306);
 			replica->seen = true;
@@ -122,7 +122,7 @@ TEST(a_replica_that_is_new_may_keep_up_until_the_next_look_says_otherwise)
 	}
 	assert_int_equal(looks[1].delay_us, 0);
 	assert_true(looks[2].delay_us > 0);
-	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++)
+	for (size_t i = 0; i < countof(looks); i++)
 		pace_clear(&looks[i]);
 }
 
@@ -171,7 +171,7 @@ TEST(replicas_that_do_not_answer_change_nothing_and_without_any_none_is_waited_f
 TEST(a_few_transactions_on_their_way_slow_nobody_unless_they_stay_behind)
 {
 	struct pace looks[] = {{.at_ms = 1000, .written = 10}, {.at_ms = 6000, .written = 40}, {.at_ms = 7000, .written = 70}};
-	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++) {
+	for (size_t i = 0; i < countof(looks); i++) {
 		struct pace_replica *replica = pace_add(&looks[i], "db2", "db2", 3306);
 		replica->seen = true;
 		replica->behind = 25 * i;
@@ -180,7 +180,7 @@ TEST(a_few_transactions_on_their_way_slow_nobody_unless_they_stay_behind)
 	}
 	assert_int_equal(looks[1].delay_us, 0);
 	assert_true(looks[2].delay_us > 0);
-	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++)
+	for (size_t i = 0; i < countof(looks); i++)
 		pace_clear(&looks[i]);
 }
 
@@ -214,7 +214,7 @@ static uint64_t hand_over(struct world *world, uint64_t patience_ms)
 TEST(the_slower_replica_catches_up_when_it_is_to_take_over)
 {
 	static const uint64_t clients[] = {2, 16, 64};
-	for (size_t i = 0; i < ARRAY_LENGTH(clients); i++) {
+	for (size_t i = 0; i < countof(clients); i++) {
 		struct world world = {.clients = clients[i], .natural = 2000, .speed = {680, 700}};
 		seconds_pass(&world, 300);
 		assert_true(world.written - world.applied[0] > 5 * world.speed[0]);
@@ -257,7 +257,7 @@ TEST(anything_else_is_no_pace_at_all)
 {
 	struct pace pace;
 	unsigned int state = 1, taken = 0;
-	assert_false(pace_parse(NULL, &pace));
+	assert_false(pace_parse(nullptr, &pace));
 	assert_false(pace_parse("", &pace));
 	assert_false(pace_parse("at=5\n", &pace));
 	for (unsigned int seed = 0; seed < 20000; seed++) {
@@ -353,5 +353,5 @@ int main(void)
 	    cmocka_unit_test(a_replica_that_has_stopped_slows_nobody_and_ends_a_delay),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -83,7 +83,7 @@ static struct page_findings image_check_as(const char *name, size_t size, const 
 {
 	file_make(name, image, size);
 	const struct page_findings found = page_file_check(dir, name, 0, UINT64_MAX, evidence);
-	(void)tree_remove(dir, name, NULL);
+	(void)tree_remove(dir, name, nullptr);
 	return found;
 }
 
@@ -186,7 +186,7 @@ TEST(files_that_are_being_made_are_no_damage)
 	_cleanup_free_ char *path = str_printf("%s/t.ibd", dir);
 	assert_int_equal(utimes(path, (struct timeval[2]){{.tv_sec = 1}, {.tv_sec = 1}}), 0);
 	expect_clean(page_file_check(dir, "t.ibd", 0, UINT64_MAX, &(struct page_evidence){0}), PAGE_SKIP_UNWRITTEN);
-	(void)tree_remove(dir, "t.ibd", NULL);
+	(void)tree_remove(dir, "t.ibd", nullptr);
 }
 
 TEST(what_cannot_be_checked_is_named)
@@ -216,19 +216,16 @@ TEST(a_torn_page_is_damage_once_the_checkpoint_has_passed_it)
 }
 
 /* Stands for a server that ends its write while the page is looked at. */
-static bool write_ends(const struct page *page, void *data)
+static bool write_ends(const struct page *page, void *)
 {
-	(void)data;
 	image[page->number][100] ^= 1;
 	file_make("t.ibd", image, sizeof(image));
 	return false;
 }
 
-static bool table_is_dropped(const struct page *page, void *data)
+static bool table_is_dropped(const struct page *, void *)
 {
-	(void)page;
-	(void)data;
-	assert_int_equal(tree_remove(dir, "t.ibd", NULL), 0);
+	assert_int_equal(tree_remove(dir, "t.ibd", nullptr), 0);
 	return false;
 }
 
@@ -256,9 +253,9 @@ TEST(a_later_file_of_the_system_tablespace_is_checked_by_the_first_ones_descript
 	file_make("two", image[IN_FIRST], sizeof(image) - IN_FIRST * SIZE);
 	expect_damage(page_file_check(dir, "two", 0, UINT64_MAX, &evidence), 9);
 	assert_false(page_file_check(dir, "two", 1, 1, &evidence).is_damaged);
-	(void)tree_remove(dir, "one", NULL);
+	(void)tree_remove(dir, "one", nullptr);
 	expect_clean(page_file_check(dir, "two", 0, UINT64_MAX, &evidence), PAGE_SKIP_ELSEWHERE);
-	(void)tree_remove(dir, "two", NULL);
+	(void)tree_remove(dir, "two", nullptr);
 }
 
 TEST(a_terabyte_is_checked_within_a_week_and_a_hundredth_of_a_processor)
@@ -292,11 +289,11 @@ TEST(a_walk_has_each_tablespace_once_and_goes_on_anywhere)
 					    "ibtmp1",		"ib_logfile0", "mysql.ibd",	     "undo_001",
 					    "undo_1_trunc.log", "z/t.ibd",     "#innodb_temp/t.ibd", ".systole-damaged/t.ibd"};
 	_cleanup_strbuf_ struct strbuf wanted = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(schemas); i++) {
+	for (size_t i = 0; i < countof(schemas); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", dir, schemas[i]);
 		assert_int_equal(mkdir(path, 0700), 0);
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(files); i++)
+	for (size_t i = 0; i < countof(files); i++)
 		file_make(files[i], "", 0);
 	strbuf_add(&wanted, "a/t#P#p0.ibd ibdata1 ");
 	for (int i = 0; i < 2 * DATA_BATCH_NAMES; i++) {
@@ -341,7 +338,7 @@ TEST(a_status_is_read_as_it_was_written)
 	assert_true(page_status_parse(FULL_STATUS, &status));
 	_cleanup_free_ char *text = page_status_format(&status);
 	assert_string_equal(text, FULL_STATUS);
-	assert_false(page_status_parse(NULL, &status));
+	assert_false(page_status_parse(nullptr, &status));
 	assert_false(page_status_answers(&status, 3));
 	page_file_show(status.damaged_file, "a b\n\xff.ibd");
 	assert_string_equal(status.damaged_file, "a?b??.ibd");
@@ -415,7 +412,7 @@ int main(int argc, char **argv)
 	srandom(106);
 	if (!mkdtemp(dir))
 		return 99;
-	int failed = cmocka_run_group_tests_name("pages", tests, NULL, NULL);
-	(void)tree_remove("/tmp", dir + strlen("/tmp/"), NULL);
+	int failed = cmocka_run_group_tests_name("pages", tests, nullptr, nullptr);
+	(void)tree_remove("/tmp", dir + strlen("/tmp/"), nullptr);
 	return failed;
 }

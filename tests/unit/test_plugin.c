@@ -49,9 +49,8 @@ int thd_kill_level(const struct session *session)
 	return session->killed;
 }
 
-long long thd_test_options(const struct session *session, long long options)
+long long thd_test_options(const struct session *, long long options)
 {
-	(void)session;
 	return options;
 }
 
@@ -89,31 +88,25 @@ void context_grant_all(void *context)
 	granted->privileges = ALL_PRIVILEGES;
 }
 
-const char *set_thd_proc_info(void *session, const char *stage, const char *function, const char *source_file, unsigned int line)
+const char *set_thd_proc_info(void *, const char *stage, const char *, const char *source_file, unsigned int)
 {
-	(void)session;
-	(void)function;
-	(void)line;
-	instruments[stage_entry](NULL, source_file, NULL, NULL);
+	instruments[stage_entry](nullptr, source_file, nullptr, nullptr);
 	return stage;
 }
 
-static void *instrument_unused(void *first, const char *second, void *third, void *fourth)
+static void *instrument_unused(void *first, const char *, void *, void *)
 {
-	(void)second;
-	(void)third;
-	(void)fourth;
 	return first;
 }
 
 /* Starts the plugin in a server that announces stages through that entry. Returns whether it has started. */
 static bool plugin_begin(size_t entry)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(instruments); i++)
+	for (size_t i = 0; i < countof(instruments); i++)
 		instruments[i] = instrument_unused;
 	stage_entry = entry;
-	current = NULL;
-	return plugins[0].begin(NULL) == 0;
+	current = nullptr;
+	return plugins[0].begin(nullptr) == 0;
 }
 
 static void stage_pass(struct session *session, const char *statement, const char *source_file)
@@ -155,7 +148,7 @@ TEST(a_kill_is_softened_in_the_event_of_the_newest_interface)
 		const char *database;
 		size_t database_length;
 		unsigned long long time_us;
-	} event = {0, 0, 9, "app", 3, "Query", 5, "KILL 7", 6, NULL, 1, 0, 2, 3306, "shop", 4, 1000000};
+	} event = {0, 0, 9, "app", 3, "Query", 5, "KILL 7", 6, nullptr, 1, 0, 2, 3306, "shop", 4, 1000000};
 	struct session session = {0};
 	plugins[0].audit->notify(&session, 0, &event);
 	assert_string_equal(session.query, "KILL SOFT 7");
@@ -167,8 +160,8 @@ TEST(the_plugin_finds_its_entries_or_leaves_the_table_as_it_was)
 		bool known = entry >= 71 && entry <= 75;
 		assert_int_equal(plugin_begin(entry), known);
 		assert_int_equal(instruments[entry] != instrument_unused, known);
-		plugins[0].end(NULL);
-		for (size_t i = 0; i < ARRAY_LENGTH(instruments); i++)
+		plugins[0].end(nullptr);
+		for (size_t i = 0; i < countof(instruments); i++)
 			assert_true(instruments[i] == instrument_unused);
 	}
 }
@@ -184,7 +177,7 @@ TEST(only_a_hard_kill_of_the_wait_closes_a_connection)
 		     {KILLED_HARD, "sql_parse.cc", false},
 		     {KILLED_HARD, "./sql/semisync_master.cc", true}};
 	assert_true(plugin_begin(72));
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct session session = {.killed = cases[i].killed};
 		stage_pass(&session, "COMMIT", cases[i].source_file);
 		assert_int_equal(session.closed, cases[i].closed);
@@ -199,11 +192,11 @@ static bool can_write(const char *account, const char *ip, const char *first)
 	_cleanup_free_ char *text = str_dup(first);
 	query_receive(&session, 1, text);
 	opt_readonly = true;
-	stage_pass(&session, NULL, "mysqld.cc");
+	stage_pass(&session, nullptr, "mysqld.cc");
 	stage_pass(&session, "DELETE FROM t", "sql_parse.cc");
 	bool passes = session.context.privileges & READ_ONLY_ADMIN;
 	opt_readonly = false;
-	stage_pass(&session, NULL, "mysqld.cc");
+	stage_pass(&session, nullptr, "mysqld.cc");
 	assert_true((session.context.privileges & ALL_PRIVILEGES) == ALL_PRIVILEGES);
 	return passes;
 }
@@ -213,12 +206,12 @@ TEST(only_the_server_and_local_sessions_of_systole_pass_read_only)
 	assert_true(plugin_begin(71));
 	const struct dialect *const dialects[] = {dialect_for(&(struct server_version){GTID_FLAVOUR_MARIADB, 10, 5, 9}),
 						  dialect_for(&(struct server_version){GTID_FLAVOUR_MARIADB, 11, 8, 0})};
-	for (size_t i = 0; i < ARRAY_LENGTH(dialects); i++) {
-		assert_true(can_write("root", NULL, dialect_statement(dialects[i], STATEMENT_SESSION)));
+	for (size_t i = 0; i < countof(dialects); i++) {
+		assert_true(can_write("root", nullptr, dialect_statement(dialects[i], STATEMENT_SESSION)));
 		assert_false(can_write("root", "10.0.0.1", dialect_statement(dialects[i], STATEMENT_SESSION)));
 	}
-	assert_false(can_write("root", NULL, "SET NAMES utf8mb4"));
-	assert_true(can_write("", NULL, "DO 0"));
+	assert_false(can_write("root", nullptr, "SET NAMES utf8mb4"));
+	assert_true(can_write("", nullptr, "DO 0"));
 }
 
 TEST(upkeep_is_told_from_writes)
@@ -240,9 +233,9 @@ TEST(upkeep_is_told_from_writes)
 					     "ANALYZE DELETE FROM t",
 					     "/* SHOW */ DROP TABLE t",
 					     "/*!"};
-	for (size_t i = 0; i < ARRAY_LENGTH(upkeep); i++)
+	for (size_t i = 0; i < countof(upkeep); i++)
 		assert_true(statement_is_upkeep(upkeep[i], strlen(upkeep[i])));
-	for (size_t i = 0; i < ARRAY_LENGTH(others); i++)
+	for (size_t i = 0; i < countof(others); i++)
 		assert_false(statement_is_upkeep(others[i], strlen(others[i])));
 }
 
@@ -284,7 +277,7 @@ TEST(an_account_with_addresses_is_refused_from_all_others)
 	close(fd);
 	assert_false(admission_refuses(ours, "10.0.0.11"));
 	assert_false(admission_refuses(ours, "fd00::2"));
-	assert_false(admission_refuses(ours, NULL));
+	assert_false(admission_refuses(ours, nullptr));
 	assert_true(admission_refuses(ours, "10.0.0.1"));
 	assert_true(admission_refuses(ours, "10.0.0.111"));
 	assert_true(admission_refuses(ours, "10.0.0.9"));
@@ -306,5 +299,5 @@ int main(void)
 	    cmocka_unit_test(only_an_outsiders_question_about_semi_sync_is_spoiled),
 	    cmocka_unit_test(an_account_with_addresses_is_refused_from_all_others),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -60,9 +60,9 @@ static uint64_t in_ms(uint64_t ms)
 static char *line_await(const char *path)
 {
 	for (uint64_t deadline_ms = in_ms(EVENT_MS);; clock_pause_ms(10)) {
-		char *text = NULL;
+		char *text = nullptr;
 
-		assert_int_equal(file_read(path, 1000, &text, NULL), 0);
+		assert_int_equal(file_read(path, 1000, &text, nullptr), 0);
 		if (text && strchr(text, '\n'))
 			return text;
 		free(text);
@@ -72,20 +72,19 @@ static char *line_await(const char *path)
 
 static int shell(const char *script, uint64_t ms, int *status, char **out, char **errors, struct error *err)
 {
-	const char *argv[] = {"/bin/sh", "-c", script, NULL};
+	const char *argv[] = {"/bin/sh", "-c", script, nullptr};
 	struct proc_helper helper = {.argv = ARGV(argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 
 	return proc_help(&helper, in_ms(ms), status, out, errors, err);
 }
 
-static void a_helper_s_output_and_status_are_captured(void **state)
+static void a_helper_s_output_and_status_are_captured(void **)
 {
-	_cleanup_free_ char *out = NULL;
-	_cleanup_free_ char *errors = NULL;
+	_cleanup_free_ char *out = nullptr;
+	_cleanup_free_ char *errors = nullptr;
 	struct error err = {0};
 	int status = -1;
 
-	(void)state;
 	assert_int_equal(shell("echo out; echo err >&2; exit 7", 5000, &status, &out, &errors, &err), 0);
 	assert_true(WIFEXITED(status));
 	assert_int_equal(WEXITSTATUS(status), 7);
@@ -95,7 +94,7 @@ static void a_helper_s_output_and_status_are_captured(void **state)
 
 static void a_helper_may_open_as_many_files_as_the_hard_limit_allows(void **)
 {
-	_cleanup_free_ char *out = NULL, *errors = NULL;
+	_cleanup_free_ char *out = nullptr, *errors = nullptr;
 	struct rlimit before;
 	struct error err = {0};
 	int status = -1;
@@ -104,19 +103,18 @@ static void a_helper_may_open_as_many_files_as_the_hard_limit_allows(void **)
 	int rc = shell("ulimit -Sn", 5000, &status, &out, &errors, &err);
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
 	assert_int_equal(rc, 0);
-	assert_int_equal(strtoull(out, NULL, 10), before.rlim_max < 524288 ? before.rlim_max : 524288);
+	assert_int_equal(strtoull(out, nullptr, 10), before.rlim_max < 524288 ? before.rlim_max : 524288);
 }
 
-static void a_helper_gets_a_clean_environment_and_no_descriptors(void **state)
+static void a_helper_gets_a_clean_environment_and_no_descriptors(void **)
 {
-	_cleanup_free_ char *out = NULL;
+	_cleanup_free_ char *out = nullptr;
 	int leak = open("/dev/null", O_RDONLY);
 
-	(void)state;
 	setenv("SECRET_OF_TEST", "x", 1);
 	assert_int_equal(
 	    shell("/usr/bin/env | /usr/bin/sort; cd /proc/self/fd && for i in 3 4 5 6 7 8 9 20; do [ -e $i ] && echo leak $i; done; true",
-		  5000, NULL, &out, NULL, NULL),
+		  5000, nullptr, &out, nullptr, nullptr),
 	    0);
 	close(leak);
 	assert_null(strstr(out, "SECRET_OF_TEST"));
@@ -124,99 +122,93 @@ static void a_helper_gets_a_clean_environment_and_no_descriptors(void **state)
 	assert_non_null(strstr(out, "HOME=/nonexistent\nLANG=C\n"));
 }
 
-static void a_late_helper_is_killed_with_all_it_started(void **state)
+static void a_late_helper_is_killed_with_all_it_started(void **)
 {
 	_cleanup_free_ char *path = in_dir("grandchild");
 	_cleanup_free_ char *script = str_printf("/bin/sleep 60 & echo $! > %s; wait", path);
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	uint64_t start = clock_now_ms();
 	struct error err = {0};
 	struct proc grandchild;
 
-	(void)state;
-	assert_int_equal(shell(script, 300, NULL, NULL, NULL, &err), -1);
+	assert_int_equal(shell(script, 300, nullptr, nullptr, nullptr, &err), -1);
 	assert_true(clock_now_ms() - start >= 300);
 	assert_true(clock_now_ms() - start < 1500);
 	assert_non_null(strstr(err.sentence, "/bin/sh did not end within 0.3 s"));
-	assert_int_equal(file_read(path, 100, &text, NULL), 0);
-	if (proc_of_pid((pid_t)strtol(text, NULL, 10), &grandchild, NULL) == 0)
+	assert_int_equal(file_read(path, 100, &text, nullptr), 0);
+	if (proc_of_pid((pid_t)strtol(text, nullptr, 10), &grandchild, nullptr) == 0)
 		assert_true(proc_wait_dead(&grandchild, in_ms(2000)));
-	file_remove(path, NULL);
+	(void)file_remove(path, nullptr);
 }
 
-static void a_helper_that_leaves_somebody_behind_does_not_hold_us(void **state)
+static void a_helper_that_leaves_somebody_behind_does_not_hold_us(void **)
 {
 	uint64_t start = clock_now_ms();
 
-	(void)state;
-	assert_int_equal(shell("/bin/sleep 60 & exit 0", 20000, NULL, NULL, NULL, NULL), 0);
+	assert_int_equal(shell("/bin/sleep 60 & exit 0", 20000, nullptr, nullptr, nullptr, nullptr), 0);
 	assert_true(clock_now_ms() - start < 5000);
 }
 
-static void too_much_output_is_an_error_and_of_messages_the_end_is_kept(void **state)
+static void too_much_output_is_an_error_and_of_messages_the_end_is_kept(void **)
 {
-	_cleanup_free_ char *out = NULL;
+	_cleanup_free_ char *out = nullptr;
 	int status = -1;
 
-	(void)state;
-	assert_int_equal(shell("head -c 3000000 /dev/zero | tr '\\0' x", 10000, &status, &out, NULL, NULL), -1);
-	assert_int_equal(shell("seq 500000 >&2; echo the cause >&2", 10000, &status, NULL, &out, NULL), 0);
+	assert_int_equal(shell("head -c 3000000 /dev/zero | tr '\\0' x", 10000, &status, &out, nullptr, nullptr), -1);
+	assert_int_equal(shell("seq 500000 >&2; echo the cause >&2", 10000, &status, nullptr, &out, nullptr), 0);
 	assert_int_equal(status, 0);
 	assert_true(strlen(out) <= 1 << 20 && str_starts(out, "1\n2\n"));
 	assert_non_null(strstr(out, "499999\n500000\nthe cause\n"));
 }
 
-static void a_program_that_is_not_there_is_not_installed(void **state)
+static void a_program_that_is_not_there_is_not_installed(void **)
 {
-	const char *argv[] = {"/nonexistent/program", NULL}, *relative[] = {"sh", NULL};
+	const char *argv[] = {"/nonexistent/program", nullptr}, *relative[] = {"sh", nullptr};
 	struct proc_helper helper = {.argv = ARGV(argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 	struct error err = {0};
 
-	(void)state;
-	assert_int_equal(proc_help(&helper, in_ms(1000), NULL, NULL, NULL, &err), -1);
+	assert_int_equal(proc_help(&helper, in_ms(1000), nullptr, nullptr, nullptr, &err), -1);
 	assert_int_equal(err.code, OCF_ERR_INSTALLED);
 	assert_non_null(strstr(err.sentence, "/nonexistent/program"));
 	helper.argv = ARGV(relative);
-	assert_int_equal(proc_help(&helper, in_ms(1000), NULL, NULL, NULL, &err), -1);
+	assert_int_equal(proc_help(&helper, in_ms(1000), nullptr, nullptr, nullptr, &err), -1);
 	assert_non_null(strstr(err.sentence, "must begin with /"));
 }
 
-static void a_secret_is_in_no_argument(void **state)
+static void a_secret_is_in_no_argument(void **)
 {
 	const char *argv[] = {"/bin/sh", "-c", "f=${0#*=}; tr '\\0' ' ' < /proc/$$/cmdline; cat $f; stat -Lc %a $f", "--file=@SECRET@",
-			      NULL};
+			      nullptr};
 	struct proc_helper helper = {
 	    .argv = ARGV(argv), .uid = server_uid(), .gid = server_gid(), .input = -1, .secret = "[client]\npassword=x\n"};
-	_cleanup_free_ char *out = NULL;
+	_cleanup_free_ char *out = nullptr;
 	struct error err = {0};
 
-	(void)state;
-	if (proc_help(&helper, in_ms(5000), NULL, &out, NULL, &err) < 0)
+	if (proc_help(&helper, in_ms(5000), nullptr, &out, nullptr, &err) < 0)
 		fail_msg("%s", err.sentence);
 	assert_non_null(strstr(out, "--file=/proc/self/fd/3 [client]\npassword=x\n400\n"));
 }
 
 static int pipe_of(const char *from_script, const char *to_script, struct error *err)
 {
-	const char *from_argv[] = {"/bin/sh", "-c", from_script, NULL}, *to_argv[] = {"/bin/sh", "-c", to_script, NULL};
+	const char *from_argv[] = {"/bin/sh", "-c", from_script, nullptr}, *to_argv[] = {"/bin/sh", "-c", to_script, nullptr};
 	struct proc_helper from = {.argv = ARGV(from_argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 	struct proc_helper to = {.argv = ARGV(to_argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 
 	return proc_help_pipe(&from, &to, in_ms(3000), err);
 }
 
-static void a_pipe_succeeds_only_when_both_ends_do(void **state)
+static void a_pipe_succeeds_only_when_both_ends_do(void **)
 {
 	_cleanup_free_ char *path = in_dir("piped");
 	_cleanup_free_ char *save = str_printf("cat > %s", path);
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(pipe_of("echo through", save, &err), 0);
-	assert_int_equal(file_read(path, 100, &text, NULL), 0);
+	assert_int_equal(file_read(path, 100, &text, nullptr), 0);
 	assert_string_equal(text, "through\n");
-	file_remove(path, NULL);
+	(void)file_remove(path, nullptr);
 	assert_int_equal(pipe_of("echo half; echo disk broke >&2; exit 3", "cat", &err), -1);
 	assert_string_equal(err.sentence, "/bin/sh failed with status 3: disk broke");
 	assert_int_equal(pipe_of("printf '%s\\n' 'log overwritten' '7:00 0 [Note] InnoDB: Shutdown' >&2; exit 1", "cat", &err), -1);
@@ -235,9 +227,9 @@ static int tired(void *data, const struct proc *helper, struct error *err)
 	return error_set(err, OCF_ERR_GENERIC, "%s", (const char *)data);
 }
 
-static void a_helper_ends_when_whoever_watches_it_has_enough(void **state)
+static void a_helper_ends_when_whoever_watches_it_has_enough(void **)
 {
-	const char *from_argv[] = {"/bin/sleep", "60", NULL}, *to_argv[] = {"/bin/cat", NULL};
+	const char *from_argv[] = {"/bin/sleep", "60", nullptr}, *to_argv[] = {"/bin/cat", nullptr};
 	static char why[] = "it copies nothing";
 	const struct proc_helper from = {.argv = ARGV(from_argv),
 					 .uid = geteuid(),
@@ -248,20 +240,19 @@ static void a_helper_ends_when_whoever_watches_it_has_enough(void **state)
 				 to = {.argv = ARGV(to_argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(proc_help_pipe(&from, &to, in_ms(50000), &err), -1);
 	assert_string_equal(err.sentence, why);
 }
 
-static void a_sender_that_says_nothing_does_not_outlive_its_receiver_s_failure(void **state)
+static void a_sender_that_says_nothing_does_not_outlive_its_receiver_s_failure(void **)
 {
-	const char *from_argv[] = {"/bin/sleep", "60", NULL}, *to_argv[] = {"/bin/sh", "-c", "echo nothing has come >&2; exit 1", NULL};
+	const char *from_argv[] = {"/bin/sleep", "60", nullptr},
+		   *to_argv[] = {"/bin/sh", "-c", "echo nothing has come >&2; exit 1", nullptr};
 	const struct proc_helper from = {.argv = ARGV(from_argv), .uid = geteuid(), .gid = getegid(), .input = -1},
 				 to = {.argv = ARGV(to_argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 	uint64_t start = clock_now_ms();
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(proc_help_pipe(&from, &to, in_ms(50000), &err), -1);
 	assert_string_equal(err.sentence, "/bin/sh failed with status 1: nothing has come");
 	assert_true(clock_now_ms() - start < 20000);
@@ -274,43 +265,40 @@ static int word_append(void *word, int output, struct error *err)
 	return write(output, word, strlen(word)) > 0 ? 0 : -1;
 }
 
-static void what_is_appended_follows_the_sender_and_its_failure_is_the_pipe_s(void **state)
+static void what_is_appended_follows_the_sender_and_its_failure_is_the_pipe_s(void **)
 {
 	static char word[] = "more\n";
-	const char *from_argv[] = {"/bin/echo", "-n", "data ", NULL}, *to_argv[] = {"/bin/grep", "-x", "data more", NULL};
+	const char *from_argv[] = {"/bin/echo", "-n", "data ", nullptr}, *to_argv[] = {"/bin/grep", "-x", "data more", nullptr};
 	struct proc_helper from = {.argv = ARGV(from_argv), .uid = geteuid(), .gid = getegid(), .input = -1, .append = word_append};
 	const struct proc_helper to = {.argv = ARGV(to_argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(proc_help_pipe(&from, &to, in_ms(5000), &err), -1);
 	assert_string_equal(err.sentence, "there is nothing to append");
 	from.data = word;
 	assert_int_equal(proc_help_pipe(&from, &to, in_ms(5000), &err), 0);
 }
 
-static void a_receiver_may_write_where_it_is_told_to(void **state)
+static void a_receiver_may_write_where_it_is_told_to(void **)
 {
-	_cleanup_free_ char *path = in_dir("written"), *text = NULL;
-	const char *from_argv[] = {"/bin/echo", "data", NULL}, *to_argv[] = {"/bin/cat", NULL};
+	_cleanup_free_ char *path = in_dir("written"), *text = nullptr;
+	const char *from_argv[] = {"/bin/echo", "data", nullptr}, *to_argv[] = {"/bin/cat", nullptr};
 	int output = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	const struct proc_helper from = {.argv = ARGV(from_argv), .uid = geteuid(), .gid = getegid(), .input = -1},
 				 to = {.argv = ARGV(to_argv), .uid = geteuid(), .gid = getegid(), .input = -1, .output = output};
 
-	(void)state;
-	assert_int_equal(proc_help_pipe(&from, &to, in_ms(5000), NULL), 0);
-	assert_int_equal(file_read(path, 100, &text, NULL), 0);
+	assert_int_equal(proc_help_pipe(&from, &to, in_ms(5000), nullptr), 0);
+	assert_int_equal(file_read(path, 100, &text, nullptr), 0);
 	assert_string_equal(text, "data\n");
 	close(output);
-	file_remove(path, NULL);
+	(void)file_remove(path, nullptr);
 }
 
-static void a_reused_pid_is_another_process(void **state)
+static void a_reused_pid_is_another_process(void **)
 {
 	struct proc self, other;
 
-	(void)state;
-	assert_int_equal(proc_of_pid(getpid(), &self, NULL), 0);
+	assert_int_equal(proc_of_pid(getpid(), &self, nullptr), 0);
 	assert_int_equal(proc_state(&self), PROC_ALIVE);
 	assert_true(proc_works_in(&self, "."));
 	assert_false(proc_works_in(&self, dir));
@@ -319,37 +307,36 @@ static void a_reused_pid_is_another_process(void **state)
 	assert_int_equal(proc_state(&other), PROC_DEAD);
 	assert_false(proc_works_in(&other, "."));
 	/* Were it sent, it would end this test. */
-	assert_int_equal(proc_signal(&other, SIGKILL, NULL), 0);
-	assert_int_equal(proc_signal_group(&other, SIGKILL, NULL), 0);
+	assert_int_equal(proc_signal(&other, SIGKILL, nullptr), 0);
+	assert_int_equal(proc_signal_group(&other, SIGKILL, nullptr), 0);
 	assert_int_equal(proc_state(&(struct proc){0}), PROC_DEAD);
-	assert_int_equal(proc_of_pid(0, &other, NULL), -1);
+	assert_int_equal(proc_of_pid(0, &other, nullptr), -1);
 }
 
-static void a_zombie_is_dead_and_a_stopped_process_is_stopped(void **state)
+static void a_zombie_is_dead_and_a_stopped_process_is_stopped(void **)
 {
 	pid_t pid = fork();
 	struct proc child;
 	struct proc_usage usage;
 
-	(void)state;
 	if (pid == 0)
 		for (;;)
 			pause();
-	assert_int_equal(proc_of_pid(pid, &child, NULL), 0);
-	assert_int_equal(proc_usage(&child, &usage, NULL), 0);
-	assert_int_equal(proc_signal(&child, SIGSTOP, NULL), 0);
-	assert_int_equal(waitpid(pid, NULL, WUNTRACED), pid);
+	assert_int_equal(proc_of_pid(pid, &child, nullptr), 0);
+	assert_int_equal(proc_usage(&child, &usage, nullptr), 0);
+	assert_int_equal(proc_signal(&child, SIGSTOP, nullptr), 0);
+	assert_int_equal(waitpid(pid, nullptr, WUNTRACED), pid);
 	assert_int_equal(proc_state(&child), PROC_STOPPED);
 	assert_false(proc_wait_dead(&child, in_ms(50)));
-	assert_int_equal(proc_signal(&child, SIGKILL, NULL), 0);
+	assert_int_equal(proc_signal(&child, SIGKILL, nullptr), 0);
 	assert_true(proc_wait_dead(&child, in_ms(2000)));
 	assert_int_equal(proc_state(&child), PROC_DEAD);
-	assert_int_equal(proc_signal(&child, SIGTERM, NULL), 0);
-	assert_int_equal(waitpid(pid, NULL, 0), pid);
+	assert_int_equal(proc_signal(&child, SIGTERM, nullptr), 0);
+	assert_int_equal(waitpid(pid, nullptr, 0), pid);
 	assert_int_equal(proc_state(&child), PROC_DEAD);
 }
 
-static void markers_of_another_boot_and_garbage_name_nobody(void **state)
+static void markers_of_another_boot_and_garbage_name_nobody(void **)
 {
 	static const char *const BAD[] = {
 	    "", "\n", "12", "12 34", "12 34 00000000-0000-0000-0000-000000000000\n", "x y z\n", "-5 34 z", "1 2 3 4 5", "99999999999 1 x",
@@ -357,43 +344,41 @@ static void markers_of_another_boot_and_garbage_name_nobody(void **state)
 	_cleanup_free_ char *path = in_dir("marker");
 	struct proc self, seen;
 
-	(void)state;
-	assert_int_equal(proc_marker_read(path, &seen, NULL), 0);
+	assert_int_equal(proc_marker_read(path, &seen, nullptr), 0);
 	assert_int_equal(seen.pid, 0);
-	proc_of_pid(getpid(), &self, NULL);
-	assert_int_equal(proc_marker_write(path, &self, NULL), 0);
-	assert_int_equal(proc_marker_read(path, &seen, NULL), 0);
+	(void)proc_of_pid(getpid(), &self, nullptr);
+	assert_int_equal(proc_marker_write(path, &self, nullptr), 0);
+	assert_int_equal(proc_marker_read(path, &seen, nullptr), 0);
 	assert_int_equal(seen.pid, self.pid);
 	assert_int_equal(seen.start_time, self.start_time);
-	for (size_t i = 0; i < ARRAY_LENGTH(BAD); i++) {
-		assert_int_equal(file_write(path, BAD[i], 0600, NULL), 0);
-		assert_int_equal(proc_marker_read(path, &seen, NULL), 0);
+	for (size_t i = 0; i < countof(BAD); i++) {
+		assert_int_equal(file_write(path, BAD[i], 0600, nullptr), 0);
+		assert_int_equal(proc_marker_read(path, &seen, nullptr), 0);
 		assert_int_equal(seen.pid, 0);
 	}
-	file_remove(path, NULL);
+	(void)file_remove(path, nullptr);
 }
 
-static void the_lock_lasts_as_long_as_the_server(void **state)
+static void the_lock_lasts_as_long_as_the_server(void **)
 {
 	const char *argv[] = {"/bin/sh", "-c",
 			      "for i in 0 1 2 3 4 5 6 7 8 9 16 17 18 19 20; do [ -e /proc/self/fd/$i ] && echo -n $i \"\"; done; echo "
 			      "env=$SECRET_OF_TEST; exec sleep 60",
-			      NULL};
+			      nullptr};
 	_cleanup_free_ char *log = in_dir("server.log");
 	_cleanup_free_ char *marker = in_dir("server.marker");
 	struct proc_server server = {
 	    .argv = ARGV(argv), .uid = server_uid(), .gid = server_gid(), .log = log, .directory = dir, .marker = marker};
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error err = {0};
 	struct proc proc, marked;
 	int second = -1;
 
-	(void)state;
 	assert_int_equal(proc_lock_directory(dir, &server.lock_fd, &err), 0);
 	if (proc_launch(&server, &proc, &err) < 0)
 		fail_msg("%s", err.sentence);
 	close(server.lock_fd);
-	assert_int_equal(proc_marker_read(marker, &marked, NULL), 0);
+	assert_int_equal(proc_marker_read(marker, &marked, nullptr), 0);
 	assert_int_equal(marked.pid, proc.pid);
 	assert_int_equal(getsid(proc.pid), proc.pid);
 	assert_int_equal(proc_state(&proc), PROC_ALIVE);
@@ -405,15 +390,15 @@ static void the_lock_lasts_as_long_as_the_server(void **state)
 	assert_true(proc_wait_dead(&proc, in_ms(2000)));
 	assert_int_equal(proc_lock_directory(dir, &second, &err), 0);
 	close(second);
-	waitpid(proc.pid, NULL, 0);
+	waitpid(proc.pid, nullptr, 0);
 	assert_string_equal(text, "0 1 2 3 env=\n");
-	file_remove(log, NULL);
-	file_remove(marker, NULL);
+	(void)file_remove(log, nullptr);
+	(void)file_remove(marker, nullptr);
 }
 
-static void a_server_that_cannot_run_leaves_no_marker(void **state)
+static void a_server_that_cannot_run_leaves_no_marker(void **)
 {
-	const char *argv[] = {"/nonexistent/mysqld", NULL};
+	const char *argv[] = {"/nonexistent/mysqld", nullptr};
 	_cleanup_free_ char *log = in_dir("server.log");
 	_cleanup_free_ char *marker = in_dir("server.marker");
 	_cleanup_free_ char *target = in_dir("target");
@@ -422,11 +407,10 @@ static void a_server_that_cannot_run_leaves_no_marker(void **state)
 	struct error err = {0};
 	struct proc proc;
 
-	(void)state;
 	assert_int_equal(proc_launch(&server, &proc, &err), -1);
 	assert_int_equal(err.code, OCF_ERR_INSTALLED);
 	assert_int_equal(path_exists(marker), PRESENCE_NO);
-	file_remove(log, NULL);
+	(void)file_remove(log, nullptr);
 
 	argv[0] = "/bin/true";
 	server.marker = "/nonexistent/marker";
@@ -436,29 +420,28 @@ static void a_server_that_cannot_run_leaves_no_marker(void **state)
 	assert_int_equal(proc_launch(&server, &proc, &err), -1);
 	assert_non_null(strstr(err.sentence, "working directory"));
 	server.directory = dir;
-	file_remove(log, NULL);
+	(void)file_remove(log, nullptr);
 
 	assert_int_equal(symlink(target, log), 0);
 	assert_int_equal(proc_launch(&server, &proc, &err), -1);
 	assert_non_null(strstr(err.sentence, "symbolic link"));
 	assert_int_equal(path_exists(target), PRESENCE_NO);
-	file_remove(log, NULL);
+	(void)file_remove(log, nullptr);
 	server.uid = 0;
 	assert_int_equal(proc_launch(&server, &proc, &err), -1);
 	assert_non_null(strstr(err.sentence, "must not run as root"));
 }
 
-static void a_server_may_open_as_many_files_as_under_the_systems_own_service(void **state)
+static void a_server_may_open_as_many_files_as_under_the_systems_own_service(void **)
 {
-	const char *argv[] = {"/bin/sh", "-c", "ulimit -Sn", NULL};
-	_cleanup_free_ char *log = in_dir("server.log"), *marker = in_dir("server.marker"), *text = NULL, *wanted = NULL;
+	const char *argv[] = {"/bin/sh", "-c", "ulimit -Sn", nullptr};
+	_cleanup_free_ char *log = in_dir("server.log"), *marker = in_dir("server.marker"), *text = nullptr, *wanted = nullptr;
 	struct proc_server server = {
 	    .argv = ARGV(argv), .uid = server_uid(), .gid = server_gid(), .log = log, .directory = dir, .marker = marker, .lock_fd = -1};
 	struct rlimit before, few;
 	struct error err = {0};
 	struct proc proc;
 
-	(void)state;
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
 	few = (struct rlimit){.rlim_cur = 100, .rlim_max = before.rlim_max};
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &few), 0);
@@ -466,69 +449,66 @@ static void a_server_may_open_as_many_files_as_under_the_systems_own_service(voi
 		fail_msg("%s", err.sentence);
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
 	assert_true(proc_wait_dead(&proc, in_ms(5000)));
-	waitpid(proc.pid, NULL, 0);
+	waitpid(proc.pid, nullptr, 0);
 	assert_int_equal(file_read(log, 1000, &text, &err), 0);
 	wanted = str_printf("%llu\n", (unsigned long long)(before.rlim_max < 32768 ? before.rlim_max : 32768));
 	assert_string_equal(text, wanted);
-	file_remove(log, NULL);
-	file_remove(marker, NULL);
+	(void)file_remove(log, nullptr);
+	(void)file_remove(marker, nullptr);
 }
 
 /* While a package is being installed, its program is still open for writing. */
-static void a_program_that_cannot_run_now_is_installed_all_the_same(void **state)
+static void a_program_that_cannot_run_now_is_installed_all_the_same(void **)
 {
 	_cleanup_free_ char *program = in_dir("program");
-	const char *argv[] = {program, NULL};
+	const char *argv[] = {program, nullptr};
 	struct proc_helper helper = {.argv = ARGV(argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 	struct error err = {0};
 	int fd;
 
-	(void)state;
-	assert_int_equal(file_write(program, "#!/bin/sh\n", 0755, NULL), 0);
+	assert_int_equal(file_write(program, "#!/bin/sh\n", 0755, nullptr), 0);
 	fd = open(program, O_WRONLY | O_CLOEXEC);
 	assert_true(fd >= 0);
-	assert_int_equal(proc_help(&helper, in_ms(3000), NULL, NULL, NULL, &err), -1);
+	assert_int_equal(proc_help(&helper, in_ms(3000), nullptr, nullptr, nullptr, &err), -1);
 	assert_int_equal(err.code, OCF_ERR_GENERIC);
 	close(fd);
-	assert_int_equal(proc_help(&helper, in_ms(3000), NULL, NULL, NULL, &err), 0);
-	file_remove(program, NULL);
+	assert_int_equal(proc_help(&helper, in_ms(3000), nullptr, nullptr, nullptr, &err), 0);
+	(void)file_remove(program, nullptr);
 }
 
 /* Whoever may open a directory or a file may lock it. */
-static void only_root_can_take_a_lock(void **state)
+static void only_root_can_take_a_lock(void **)
 {
 	_cleanup_free_ char *path = in_dir(".lock");
 	struct stat st;
 	struct error err = {0};
 	int stranger = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), lock = -1;
 
-	(void)state;
 	assert_int_equal(flock(stranger, LOCK_EX | LOCK_NB), 0);
 	assert_int_equal(proc_lock_directory(dir, &lock, &err), 0);
 	assert_int_equal(stat(path, &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0600);
 	close(lock);
 	close(stranger);
-	file_remove(path, NULL);
+	(void)file_remove(path, nullptr);
 }
 
-static void nothing_runs_when_the_agent_is_killed_before_the_marker(void **state)
+static void nothing_runs_when_the_agent_is_killed_before_the_marker(void **)
 {
 	_cleanup_free_ char *ran = in_dir("ran");
 	_cleanup_free_ char *script = str_printf("echo > %s", ran);
-	const char *argv[] = {"/bin/sh", "-c", script, NULL};
+	const char *argv[] = {"/bin/sh", "-c", script, nullptr};
 	pid_t agent = fork();
 	int status;
 
-	(void)state;
 	if (agent == 0) {
 		struct child child;
 
-		if (child_prepare(&child, CHILD_SERVER, ARGV(argv), geteuid(), getegid(), NULL) < 0)
+		if (child_prepare(&child, CHILD_SERVER, ARGV(argv), geteuid(), getegid(), nullptr) < 0)
 			_exit(1);
 		child.fds[0] = child.fds[1] = child.fds[2] = open("/dev/null", O_RDWR);
 		child.gated = true;
-		if (child_start(&child, NULL) < 0)
+		if (child_start(&child, nullptr) < 0)
 			_exit(1);
 		raise(SIGKILL);
 	}
@@ -540,10 +520,10 @@ static void nothing_runs_when_the_agent_is_killed_before_the_marker(void **state
 
 static int sleep_with_helper(void *data)
 {
-	const char *argv[] = {"/bin/sh", "-c", data, NULL};
+	const char *argv[] = {"/bin/sh", "-c", data, nullptr};
 	struct proc_helper helper = {.argv = ARGV(argv), .uid = geteuid(), .gid = getegid(), .input = -1};
 
-	return proc_help(&helper, in_ms(60000), NULL, NULL, NULL, NULL);
+	return proc_help(&helper, in_ms(60000), nullptr, nullptr, nullptr, nullptr);
 }
 
 static struct proc started_worker(const char *marker, const char *log, const char *script)
@@ -553,62 +533,59 @@ static struct proc started_worker(const char *marker, const char *log, const cha
 
 	if (proc_detach(marker, log, sleep_with_helper, (void *)script, &err) < 0)
 		fail_msg("%s", err.sentence);
-	assert_int_equal(proc_marker_read(marker, &worker, NULL), 0);
+	assert_int_equal(proc_marker_read(marker, &worker, nullptr), 0);
 	return worker;
 }
 
-static void a_worker_is_named_until_it_ends(void **state)
+static void a_worker_is_named_until_it_ends(void **)
 {
 	_cleanup_free_ char *marker = in_dir("worker.marker");
 	_cleanup_free_ char *log = in_dir("worker.log");
 	struct proc worker = started_worker(marker, log, "sleep 0.2");
 
-	(void)state;
 	assert_int_equal(proc_state(&worker), PROC_ALIVE);
 	assert_true(proc_wait_dead(&worker, in_ms(5000)));
-	waitpid(worker.pid, NULL, 0);
+	waitpid(worker.pid, nullptr, 0);
 	assert_int_equal(path_exists(marker), PRESENCE_NO);
-	file_remove(log, NULL);
+	(void)file_remove(log, nullptr);
 }
 
-static void ending_a_worker_ends_its_helpers(void **state)
+static void ending_a_worker_ends_its_helpers(void **)
 {
 	_cleanup_free_ char *marker = in_dir("worker.marker");
 	_cleanup_free_ char *log = in_dir("worker.log");
 	_cleanup_free_ char *pids = in_dir("pids");
 	_cleanup_free_ char *script = str_printf("sleep 60 & echo $! > %s; wait", pids);
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct proc worker = started_worker(marker, log, script), grandchild;
 
-	(void)state;
 	text = line_await(pids);
-	assert_int_equal(proc_of_pid((pid_t)strtol(text, NULL, 10), &grandchild, NULL), 0);
-	assert_int_equal(proc_signal_group(&worker, SIGTERM, NULL), 0);
+	assert_int_equal(proc_of_pid((pid_t)strtol(text, nullptr, 10), &grandchild, nullptr), 0);
+	assert_int_equal(proc_signal_group(&worker, SIGTERM, nullptr), 0);
 	assert_true(proc_wait_dead(&worker, in_ms(2000)));
 	assert_true(proc_wait_dead(&grandchild, in_ms(2000)));
-	waitpid(worker.pid, NULL, 0);
-	file_remove(marker, NULL);
-	file_remove(pids, NULL);
-	file_remove(log, NULL);
+	waitpid(worker.pid, nullptr, 0);
+	(void)file_remove(marker, nullptr);
+	(void)file_remove(pids, nullptr);
+	(void)file_remove(log, nullptr);
 }
 
-static void the_first_error_of_the_last_server_is_found(void **state)
+static void the_first_error_of_the_last_server_is_found(void **)
 {
 	_cleanup_free_ char *path = in_dir("log");
-	_cleanup_free_ char *one = NULL;
-	_cleanup_free_ char *two = NULL;
+	_cleanup_free_ char *one = nullptr;
+	_cleanup_free_ char *two = nullptr;
 
-	(void)state;
 	assert_null(log_cause(path));
 	assert_int_equal(
 	    file_write(path,
 		       "z [ERROR] of the one before\n2026-12-22 [Note] starting as process 7\na [ERROR] first\x1b[1m\nb [ERROR] second\n"
 		       "c [Note] bye\nd [ERROR] [Server] Aborting\n\n",
-		       0600, NULL),
+		       0600, nullptr),
 	    0);
 	one = log_cause(path);
 	assert_string_equal(one, "first [1m");
-	assert_int_equal(file_write(path, "no error\nlast words\n", 0600, NULL), 0);
+	assert_int_equal(file_write(path, "no error\nlast words\n", 0600, nullptr), 0);
 	two = log_cause(path);
 	assert_string_equal(two, "last words");
 	static const char *const lines[][2] = {
@@ -621,7 +598,7 @@ static void the_first_error_of_the_last_server_is_found(void **state)
 	     "File './binlog.index' not found (OS errno 30 - Read-only file system)"},
 	    {"0 [ERROR] [MY-1] [Server] Aborting\n0 [System] end\n", "0 [System] end"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
+	for (size_t i = 0; i < countof(lines); i++) {
 		_cleanup_free_ char *cause = text_cause(lines[i][0]);
 		assert_string_equal(cause, lines[i][1]);
 	}
@@ -632,28 +609,27 @@ static void the_first_error_of_the_last_server_is_found(void **state)
 	     "2026-12-22 15:45:46 6 [Warning] Unsafe statement. Statement"},
 	    {"/usr/sbin/mysqld: File './binlog.index' not found\n0 [ERROR] [MY-1] [Server] Aborting\n", "File './binlog.index' not found"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(with_rows); i++) {
-		assert_int_equal(file_write(path, with_rows[i][0], 0600, NULL), 0);
+	for (size_t i = 0; i < countof(with_rows); i++) {
+		assert_int_equal(file_write(path, with_rows[i][0], 0600, nullptr), 0);
 		_cleanup_free_ char *cause = log_cause(path);
 		assert_string_equal(cause, with_rows[i][1]);
 	}
-	file_remove(path, NULL);
+	(void)file_remove(path, nullptr);
 }
 
-static void a_log_that_is_a_link_is_not_shown(void **state)
+static void a_log_that_is_a_link_is_not_shown(void **)
 {
 	_cleanup_free_ char *secret = in_dir("secret");
 	_cleanup_free_ char *path = in_dir("log");
 
-	(void)state;
-	assert_int_equal(file_write(secret, "password\n", 0600, NULL), 0);
+	assert_int_equal(file_write(secret, "password\n", 0600, nullptr), 0);
 	assert_int_equal(symlink(secret, path), 0);
 	assert_null(log_cause(path));
 	assert_int_equal(unlink(path), 0);
 	assert_int_equal(link(secret, path), 0);
 	assert_null(log_cause(path));
-	file_remove(path, NULL);
-	file_remove(secret, NULL);
+	(void)file_remove(path, nullptr);
+	(void)file_remove(secret, nullptr);
 }
 
 /* A listener whose queue is full answers nobody: the next attempt stays unanswered, as one to a dead machine does. */
@@ -673,14 +649,13 @@ static bool unanswered(int fd)
 	return poll(&poll_fd, 1, 50) == 0;
 }
 
-static void an_unanswered_connection_attempt_is_ended_and_one_that_stands_is_not(void **state)
+static void an_unanswered_connection_attempt_is_ended_and_one_that_stands_is_not(void **)
 {
 	struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	socklen_t length = sizeof(address);
 	int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), attempts[8], count = 0;
 	struct proc self;
 
-	(void)state;
 	assert_int_equal(bind(listener, (struct sockaddr *)&address, sizeof(address)), 0);
 	assert_int_equal(listen(listener, 0), 0);
 	assert_int_equal(getsockname(listener, (struct sockaddr *)&address, &length), 0);
@@ -688,7 +663,7 @@ static void an_unanswered_connection_attempt_is_ended_and_one_that_stands_is_not
 		attempts[count++] = attempt(&address);
 	while (count < 8 && !unanswered(attempts[count - 1]));
 	assert_true(unanswered(attempts[count - 1]));
-	assert_int_equal(proc_of_pid(getpid(), &self, NULL), 0);
+	assert_int_equal(proc_of_pid(getpid(), &self, nullptr), 0);
 	assert_int_equal(proc_end_connects(&self, (unsigned int)ntohs(address.sin_port) + 1), 0);
 	assert_true(proc_end_connects(&self, ntohs(address.sin_port)) >= 1);
 	assert_false(unanswered(attempts[count - 1]));
@@ -698,20 +673,19 @@ static void an_unanswered_connection_attempt_is_ended_and_one_that_stands_is_not
 	close(listener);
 }
 
-static void a_connection_that_is_watched_asks_whether_the_other_end_is_there(void **state)
+static void a_connection_that_is_watched_asks_whether_the_other_end_is_there(void **)
 {
 	struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	socklen_t length = sizeof(address), size = sizeof(int);
 	int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), fd, on = 0, idle_s = 0;
 	struct proc self;
 
-	(void)state;
 	assert_int_equal(bind(listener, (struct sockaddr *)&address, sizeof(address)), 0);
 	assert_int_equal(listen(listener, 1), 0);
 	assert_int_equal(getsockname(listener, (struct sockaddr *)&address, &length), 0);
 	fd = attempt(&address);
 	assert_false(unanswered(fd));
-	assert_int_equal(proc_of_pid(getpid(), &self, NULL), 0);
+	assert_int_equal(proc_of_pid(getpid(), &self, nullptr), 0);
 	assert_int_equal(proc_watch_connections(&self, (unsigned int)ntohs(address.sin_port) + 1), 0);
 	assert_int_equal(proc_watch_connections(&self, ntohs(address.sin_port)), 1);
 	assert_int_equal(getsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, &size), 0);
@@ -721,13 +695,12 @@ static void a_connection_that_is_watched_asks_whether_the_other_end_is_there(voi
 	close(listener);
 }
 
-static void a_time_is_read_as_programs_print_it(void **state)
+static void a_time_is_read_as_programs_print_it(void **)
 {
 	const time_t times[] = {1797939925, 1780000000, 86400};
 	char text[32];
 
-	(void)state;
-	for (size_t i = 0; i < ARRAY_LENGTH(times); i++)
+	for (size_t i = 0; i < countof(times); i++)
 		assert_int_equal(clock_parse(ctime_r(&times[i], text)), times[i]);
 	assert_int_equal(clock_parse("never"), 0);
 	assert_int_equal(clock_parse(""), 0);
@@ -736,9 +709,8 @@ static void a_time_is_read_as_programs_print_it(void **state)
 #define READERS_ID 54321
 #define NO_NAMESPACE 77
 
-static void membership_tell(void *data, void *answer)
+static void membership_tell(void *, void *answer)
 {
-	(void)data;
 	*(int *)answer = geteuid() != 0 && group_member(READERS_ID);
 }
 
@@ -747,20 +719,20 @@ static int group_try(const char *groups)
 {
 	struct unprivileged_call call = {.work = membership_tell, .answer_size = sizeof(int)};
 	int is_member = 0;
-	if (unshare(CLONE_NEWNS) || mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) ||
-	    mount(groups, "/etc/group", "none", MS_BIND, NULL))
+	if (unshare(CLONE_NEWNS) || mount("none", "/", "none", MS_REC | MS_PRIVATE, nullptr) ||
+	    mount(groups, "/etc/group", "none", MS_BIND, nullptr))
 		return NO_NAMESPACE;
-	return account_ids("nobody", NULL, &call.uid, &call.gid, NULL) || proc_call_unprivileged(&call, &is_member, NULL) || !is_member;
+	return account_ids("nobody", nullptr, &call.uid, &call.gid, nullptr) || proc_call_unprivileged(&call, &is_member, nullptr) ||
+	       !is_member;
 }
 
 /* The server's user may be able to read the certificates only as a member of a group like ssl-cert. */
-static void an_unprivileged_call_has_the_groups_of_its_user(void **state)
+static void an_unprivileged_call_has_the_groups_of_its_user(void **)
 {
 	_cleanup_free_ char *groups = str_printf("%s/group", dir), *line = str_printf("readers:x:%d:nobody\n", READERS_ID);
 	int status = 0;
 
-	(void)state;
-	assert_int_equal(file_write_durably(groups, line, 0644, NULL), 0);
+	assert_int_equal(file_write_durably(groups, line, 0644, nullptr), 0);
 	pid_t pid = fork();
 	if (pid == 0)
 		_exit(group_try(groups));
@@ -811,7 +783,7 @@ int main(void)
 	snprintf(dir, sizeof(dir), "/tmp/systole-proc.XXXXXX");
 	if (!mkdtemp(dir) || chmod(dir, 0755) < 0)
 		return 99;
-	failed = cmocka_run_group_tests_name("proc", tests, NULL, NULL);
+	failed = cmocka_run_group_tests_name("proc", tests, nullptr, nullptr);
 	rmdir(dir);
 	return failed;
 }

@@ -94,7 +94,7 @@ TEST(a_heartbeat_hides_no_queue_and_a_busy_server_has_none)
 static bool is_stalled(const char *line, uint64_t still_ms)
 {
 	_cleanup_(facts_clear) struct facts facts = {0};
-	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MARIADB, &facts, NULL), 0);
+	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MARIADB, &facts, nullptr), 0);
 	return decide_distance(&facts, &(struct distance){179, still_ms}).step != STEP_NONE;
 }
 
@@ -112,8 +112,8 @@ static bool gives_back(uint64_t voters, const char *more)
 	_cleanup_(facts_clear) struct facts facts = {0};
 	_cleanup_free_ char *line = str_printf("record=4.1:majority:%llu:n1 local_role=replica %s", (unsigned long long)voters, more);
 	const struct config config = {.instance = {.node = (char *)"n2", .notify_promote = (char *)"n2", .clone_max = voters}};
-	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MARIADB, &facts, NULL), 0);
-	return why_target_gives_back(&config, &facts) != NULL;
+	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MARIADB, &facts, nullptr), 0);
+	return why_target_gives_back(&config, &facts) != nullptr;
 }
 
 #define BEHIND "n1.role=replica server.has_source=yes server.executed=0-1-7 server.received=0-1-9 "
@@ -162,7 +162,7 @@ TEST(a_series_of_failed_writes_outlasts_a_short_pause_and_ends_with_a_write_that
 		struct write_counts counts;
 		uint64_t now_ms, failed;
 	} rows[] = {{{5, 5, 0}, 113000, 5}, {{6, 6, 0}, 113000, 6}, {{6, 5, 0}, 113000, 0}, {{6, 6, 0}, 130000, 0}, {{1, 1, 0}, 113000, 0}};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct failing_writes series = failing;
 		failing_writes_add(&series, &rows[i].counts, rows[i].now_ms);
 		assert_int_equal(series.failed, rows[i].failed);
@@ -181,5 +181,5 @@ int main(void)
 	    cmocka_unit_test(a_replica_is_stalled_unless_it_works_or_serves_a_backup),
 	    cmocka_unit_test(a_stalled_target_gives_the_role_back_if_another_node_can_take_it),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

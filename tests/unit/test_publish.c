@@ -25,12 +25,10 @@ static struct {
 	const char *name, *own, *other;
 } attributes[3];
 
-static int fake_attr_query(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err)
+static int fake_attr_query(const char *name, struct attr_values *ret_values, uint64_t, struct error *)
 {
-	(void)deadline_ms;
-	(void)err;
 	*ret_values = (struct attr_values){.items = mem_alloc(2 * sizeof(struct attr_value)), .count = 0};
-	for (size_t i = 0; i < ARRAY_LENGTH(attributes); i++) {
+	for (size_t i = 0; i < countof(attributes); i++) {
 		if (!str_equal(attributes[i].name, name))
 			continue;
 		if (attributes[i].own)
@@ -47,11 +45,8 @@ static int fake_attr_query(const char *name, struct attr_values *ret_values, uin
 static char set_name[64], set_value[256];
 static bool set_times_out;
 
-static int fake_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err)
+static int fake_attr_set(const char *name, const char *value, enum attr_kind, uint64_t, struct error *)
 {
-	(void)kind;
-	(void)deadline_ms;
-	(void)err;
 	snprintf(set_name, sizeof(set_name), "%s", name);
 	snprintf(set_value, sizeof(set_value), "%s", value ? value : "");
 	return set_times_out ? -1 : 0;
@@ -59,11 +54,8 @@ static int fake_attr_set(const char *name, const char *value, enum attr_kind kin
 
 static const char *property;
 
-static int fake_property_get(const char *name, char **ret_value, uint64_t deadline_ms, struct error *err)
+static int fake_property_get(const char *, char **ret_value, uint64_t, struct error *)
 {
-	(void)name;
-	(void)deadline_ms;
-	(void)err;
 	*ret_value = str_dup(property);
 	return 0;
 }
@@ -124,7 +116,7 @@ TEST(states_and_reports_of_two_resources_have_an_attribute_each)
 	assert_string_equal(set_name, "");
 	context_end(&ctx, &facts);
 	context_end(&plain, &facts);
-	attributes[1].name = NULL;
+	attributes[1].name = nullptr;
 }
 
 TEST(a_released_agent_finds_the_state_where_it_looks_for_it)
@@ -134,16 +126,16 @@ TEST(a_released_agent_finds_the_state_where_it_looks_for_it)
 
 	attributes[0].name = "systole:db-report";
 	attributes[0].own = STATE " reads=yes";
-	attributes[0].other = NULL;
+	attributes[0].other = nullptr;
 	attributes[1].name = "systole-db-report";
-	attributes[1].own = NULL;
+	attributes[1].own = nullptr;
 	attributes[1].other = STATE;
 	peers_observe(&ctx, &facts);
 	assert_int_equal(facts.peer_count, 1);
 	assert_string_equal(set_name, "systole-db-report");
 	assert_string_equal(set_value, STATE " reads=yes");
 	context_end(&ctx, &facts);
-	attributes[1].name = NULL;
+	attributes[1].name = nullptr;
 }
 
 TEST(a_state_of_another_resource_is_no_report)
@@ -170,7 +162,7 @@ TEST(a_report_that_was_written_over_is_published_again)
 
 	attributes[0].name = "systole-db-report";
 	attributes[0].own = REPORT;
-	attributes[0].other = NULL;
+	attributes[0].other = nullptr;
 	str_set(&ctx.reported, REPORT);
 	peers_observe(&ctx, &facts);
 	assert_string_equal(ctx.reported, REPORT);
@@ -224,7 +216,7 @@ TEST(an_update_that_has_timed_out_may_have_happened_and_is_corrected)
 	publish_word(&ctx, "replica", true);
 	unlink(path);
 	assert_string_equal(set_value, "replica");
-	ctx.word_file = NULL;
+	ctx.word_file = nullptr;
 	context_end(&ctx, &facts);
 }
 
@@ -238,7 +230,7 @@ TEST(a_replica_looks_for_the_next_record_soon_while_a_voter_is_not_named)
 	for (int all_named = 0; all_named < 2; all_named++) {
 		_cleanup_free_ char *state = state_text(&ctx.config, &facts, true);
 		_cleanup_free_ char *text = str_printf("%llu\n100\n%s\n", (unsigned long long)clock_now_ms() - 5000, state);
-		assert_int_equal(file_write(ctx.published_file, text, 0600, NULL), 0);
+		assert_int_equal(file_write(ctx.published_file, text, 0600, nullptr), 0);
 		assert_int_equal(published_state(&ctx, &facts), tri_of(all_named));
 		assert_true(record_name(&facts.record, "node1"));
 	}
@@ -255,7 +247,7 @@ TEST(a_replica_says_that_its_disk_takes_no_writes)
 	facts.disk.state = DISK_FULL;
 	_cleanup_free_ char *full = state_text(&ctx.config, &facts, true);
 	assert_null(strstr(well, "ill="));
-	assert_non_null(strstr(full, " role=replica ") && strstr(full, " ill=yes") ? full : NULL);
+	assert_non_null(strstr(full, " role=replica ") && strstr(full, " ill=yes") ? full : nullptr);
 	context_end(&ctx, &facts);
 }
 
@@ -267,7 +259,7 @@ TEST(a_replica_tells_the_others_that_its_applier_has_an_error)
 	for (int broken = 0; broken < 2; broken++) {
 		struct fields fields = {0};
 		struct peer_facts peer = {0};
-		str_set(&facts.server.applier_error, broken ? "error 1062" : NULL);
+		str_set(&facts.server.applier_error, broken ? "error 1062" : nullptr);
 		_cleanup_free_ char *state = state_text(&ctx.config, &facts, true);
 		assert_true(fields_parse(state, &fields));
 		peer_state(&peer, &fields);
@@ -301,7 +293,7 @@ TEST(what_people_have_given_up_is_read_in_the_cluster_property)
 	ctx.run_dir = ctx.state_dir = dir;
 	ctx.local_file = str_printf("%s/local", dir);
 	ctx.paths = (char *[NOTE_COUNT]){[NOTE_SPARE] = str_printf("%s/spare", dir)};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct local_state local;
 		_cleanup_free_ char *text = str_printf("promised=5 primary_epoch=5 role=%s record=%s\n", cases[i].role, cases[i].record);
 
@@ -331,12 +323,12 @@ TEST(a_node_publishes_its_version_and_only_a_well_formed_one_is_read)
 	} rows[] = {
 	    {own, PACKAGE_VERSION},
 	    {STATE " systole=1.2.0~rc1", "1.2.0~rc1"},
-	    {STATE, NULL},
-	    {STATE " systole=", NULL},
-	    {STATE " systole=1\"}", NULL},
-	    {STATE " systole=12345678901234567890123456789012345678901", NULL},
+	    {STATE, nullptr},
+	    {STATE " systole=", nullptr},
+	    {STATE " systole=1\"}", nullptr},
+	    {STATE " systole=12345678901234567890123456789012345678901", nullptr},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_(fields_clear) struct fields fields = {0};
 		assert_true(fields_parse(rows[i].state, &fields));
 		if (rows[i].version)
@@ -365,5 +357,5 @@ int main(void)
 	    cmocka_unit_test(a_node_publishes_its_version_and_only_a_well_formed_one_is_read),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

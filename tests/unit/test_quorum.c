@@ -24,9 +24,8 @@ static struct {
 	unsigned int opened, closed;
 } world;
 
-static cs_error_t fake_initialize(quorum_handle_t *handle, quorum_callbacks_t *callbacks, uint32_t *type)
+static cs_error_t fake_initialize(quorum_handle_t *handle, quorum_callbacks_t *, uint32_t *type)
 {
-	(void)callbacks;
 	*handle = 1;
 	*type = world.type;
 	world.opened++;
@@ -47,9 +46,8 @@ static cs_error_t fake_finalize(quorum_handle_t handle)
 	return CS_OK;
 }
 
-static int setup(void **state)
+static int setup(void **)
 {
-	(void)state;
 	corosync_close();
 	world.type = QUORUM_SET;
 	world.quorate = 1;
@@ -73,9 +71,8 @@ static __attribute__((noinline)) enum quorum ask_deeper(unsigned int depth)
 	return stack[0] == 0xa5 ? quorum : QUORUM_UNKNOWN;
 }
 
-static void one_connection_answers_again_and_again(void **state)
+static void one_connection_answers_again_and_again(void **)
 {
-	(void)state;
 	(void)ask_deeper(8);
 	for (unsigned int depth = 0; depth < 4; depth++)
 		assert_int_equal(ask_deeper(depth), QUORUM_YES);
@@ -84,17 +81,15 @@ static void one_connection_answers_again_and_again(void **state)
 	assert_int_equal(world.opened, 1);
 }
 
-static void without_a_provider_nothing_is_known(void **state)
+static void without_a_provider_nothing_is_known(void **)
 {
-	(void)state;
 	world.type = QUORUM_FREE;
 	assert_int_equal(corosync_quorum(), QUORUM_UNKNOWN);
 	assert_int_equal(corosync_quorum(), QUORUM_UNKNOWN);
 }
 
-static void after_an_error_a_new_connection_is_made(void **state)
+static void after_an_error_a_new_connection_is_made(void **)
 {
-	(void)state;
 	world.answer = CS_ERR_LIBRARY;
 	assert_int_equal(corosync_quorum(), QUORUM_UNKNOWN);
 	assert_int_equal(world.closed, 1);
@@ -111,5 +106,5 @@ int main(void)
 	    cmocka_unit_test_setup(after_an_error_a_new_connection_is_made, setup),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -22,9 +22,9 @@ TEST(a_link_is_named_when_it_is_bad_and_not_when_its_node_reboots)
 	    {{20, 7, 0, 0, 0}, true, "Corosync's link 0 from a to b is down."},
 	    {{20, 20, 14, 15, 13}, false, "Corosync's link 0 from a to b loses packets."},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct links links = {0};
-		_cleanup_free_ char *message = NULL;
+		_cleanup_free_ char *message = nullptr;
 		for (unsigned int n = 0, pongs = 0; n < 5; n++) {
 			_cleanup_free_ char *text = str_printf(PINGS "%u\n" PONGS "%u\n", 20 * n + 20, pongs += rows[i].answered[n]);
 			free(message);
@@ -40,7 +40,7 @@ TEST(quorum_needs_a_node_with_too_many_votes)
 	assert_true(quorum_needs_node("Quorum provider: x\nTotal votes:  4\nQuorum:  3  \n   1   2 a (local)\n   2   1 ab\n", "a"));
 	assert_false(quorum_needs_node("Total votes:  4\nQuorum:  3\n   1   2 a\n   2   1 ab\n", "ab"));
 	assert_true(quorum_needs_node("Total votes:  2\nQuorum:  2\n   1   1   A,NV,NMW a\n   0   0   Qdevice (votes 1)\n", "a"));
-	assert_false(quorum_needs_node(NULL, "a"));
+	assert_false(quorum_needs_node(nullptr, "a"));
 }
 
 TEST(a_statement_is_named_without_its_values)
@@ -50,10 +50,10 @@ TEST(a_statement_is_named_without_its_values)
 	    {"CREATE USER 'a' IDENTIFIED BY 'secret'", "CREATE USER"},
 	    {"SELECT f(4711)", "SELECT f"},
 	    {"DO 4711", "DO"},
-	    {"/* open", NULL},
-	    {NULL, NULL},
+	    {"/* open", nullptr},
+	    {nullptr, nullptr},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *name = statement_beginning(rows[i][0]);
 		assert_true(str_equal(name, rows[i][1]));
 	}
@@ -74,7 +74,7 @@ TEST(random_text_names_nothing_that_is_not_in_it)
 	for (int i = 0; i < 20000; i++) {
 		_cleanup_strbuf_ struct strbuf text = {0};
 		for (int n = rand_r(&seed) % 12; n > 0; n--)
-			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % countof(parts)]);
 		_cleanup_free_ char *statement = statement_beginning(text.text),
 				    *message = links_judge(&links, text.text, text.text, "a", true);
 		assert_false(statement && strstr(statement, "secret"));
@@ -92,5 +92,5 @@ int main(void)
 	    cmocka_unit_test(a_name_counts_only_as_a_whole_word_outside_of_comments),
 	    cmocka_unit_test(random_text_names_nothing_that_is_not_in_it),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,7 +28,7 @@ TEST(a_record_comes_back_as_it_was)
 	    "9223372036854775807.9223372036854775807:majority:64:a:b",
 	};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		struct record record = parsed(texts[i]);
 		_cleanup_free_ char *again = record_format(&record);
 
@@ -60,7 +60,7 @@ TEST(what_is_not_a_record_is_refused_as_a_whole)
 {
 	_cleanup_free_ char *longest = str_printf("5.1:alone:3:%0255d", 1), *longer = str_printf("5.1:alone:3:%0256d", 1);
 
-	assert_refused(NULL);
+	assert_refused(nullptr);
 	assert_refused("");
 	assert_refused("5.2:alone:3:");
 	assert_refused("5.2:alone:3");
@@ -92,11 +92,11 @@ TEST(records_are_ordered_by_epoch_and_then_by_version)
 						"6.1:majority:3:b"};
 	struct record none = {0};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(ascending); i++) {
+	for (size_t i = 0; i < countof(ascending); i++) {
 		struct record a = parsed(ascending[i]);
 
 		assert_true(record_newer(&a, &none) && !record_newer(&none, &a));
-		for (size_t j = 0; j < ARRAY_LENGTH(ascending); j++) {
+		for (size_t j = 0; j < countof(ascending); j++) {
 			struct record b = parsed(ascending[j]);
 
 			assert_int_equal(record_newer(&a, &b), i > j);
@@ -132,7 +132,7 @@ TEST(what_cannot_stand_in_the_list_is_refused)
 	name[0] = 'c';
 	assert_false(record_name(&record, name));
 	assert_int_equal(record_named_count(&record), 2);
-	assert_false(record_named_parse("", &record) || record_named_parse(NULL, &record) || record_named_parse("a b", &record));
+	assert_false(record_named_parse("", &record) || record_named_parse(nullptr, &record) || record_named_parse("a b", &record));
 	assert_int_equal(record_named_count(&record), 2);
 }
 
@@ -147,7 +147,7 @@ TEST(the_cib_has_the_voters_beside_the_record_and_only_those_of_that_record_coun
 	assert_string_equal(text, "5.2:majority:2:node1 5.2:node1,node3");
 	assert_true(record_told_parse(text, &again) && memcmp(&again, &record, sizeof(record)) == 0);
 	assert_true(record_told_parse("5.3:majority:2:node1 5.2:node1,node3", &again) && record_named_count(&again) == 0);
-	assert_false(record_told_parse("5.3:majority:2", &again) || record_told_parse("", &again) || record_told_parse(NULL, &again));
+	assert_false(record_told_parse("5.3:majority:2", &again) || record_told_parse("", &again) || record_told_parse(nullptr, &again));
 }
 
 int main(void)
@@ -163,5 +163,5 @@ int main(void)
 	    cmocka_unit_test(the_cib_has_the_voters_beside_the_record_and_only_those_of_that_record_count),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

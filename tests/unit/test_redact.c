@@ -54,7 +54,7 @@ static char *value_make(bool lines)
 					     "\n2026-12-30 "};
 	struct strbuf out = {0};
 	for (size_t count = 1 + any(8); count--;)
-		strbuf_addf(&out, "%s%s", any(2) ? pieces[any(ARRAY_LENGTH(pieces) - (lines ? 0 : 4))] : "", any(3) ? MARK : "");
+		strbuf_addf(&out, "%s%s", any(2) ? pieces[any(countof(pieces) - (lines ? 0 : 4))] : "", any(3) ? MARK : "");
 	return strbuf_take(&out);
 }
 
@@ -124,9 +124,9 @@ TEST(no_value_in_a_servers_log_is_left)
 	    "261230 18:00:01 [ERROR] mysqld got signal 11 ;\nQuery (0x7f00): SELECT @\nConnection ID (thread ID): 7",
 	    "@"};
 	for (int round = 0; round < 20000; round++) {
-		_cleanup_free_ char *form = round % 2 ? str_dup(entries[any(ARRAY_LENGTH(entries))])
-						      : str_printf("%s%s", before_error[any(ARRAY_LENGTH(before_error))],
-								   errors[any(ARRAY_LENGTH(errors))]),
+		_cleanup_free_ char *form = round % 2 ? str_dup(entries[any(countof(entries))])
+						      : str_printf("%s%s", before_error[any(countof(before_error))],
+								   errors[any(countof(errors))]),
 				    *text = form_fill(form, true);
 		text[any(4) ? strlen(text) : any(strlen(text) + 1)] = '\0';
 		assert_clean(redact_server_log, text + (round % 8 == 0 && strchr(text, '\n') ? strcspn(text, "\n") : 0));
@@ -150,7 +150,7 @@ TEST(no_value_in_a_message_is_left_however_it_is_truncated_or_folded)
 	for (int round = 0; round < 20000; round++) {
 		_cleanup_free_ char *form = str_printf("%.*s %s%s", (int)any(70),
 						       "a node, and words that move the fold to every place in the message that follows",
-						       before_error[any(ARRAY_LENGTH(before_error))], errors[any(ARRAY_LENGTH(errors))]),
+						       before_error[any(countof(before_error))], errors[any(countof(errors))]),
 				    *message = form_fill(form, false);
 		message[any(4) ? strlen(message) : any(strlen(message) + 1)] = '\0';
 		_cleanup_free_ char *folded = text_fold(message), *logged = str_printf(PACEMAKER "%s\n", message);
@@ -167,22 +167,23 @@ TEST(what_explains_a_fault_is_kept)
 			     "[ERROR] Slave I/O: error reconnecting to master 'repl@node1:3306' - retry-time: 1\n" MYSQL
 			     "[System] [MY-010116] [Server] /usr/sbin/mysqld (mysqld 8.0.40) starting as process 7\n"
 			     "/usr/sbin/mariadbd(handle_fatal_signal+0x409)[0x55d4e2]\n",
-		     NULL);
+		     nullptr);
 	assert_gives(
 	    redact_server_log,
 	    MARIADB
 	    "[ERROR] Slave SQL: Could not execute Write_rows_v1 event on table site.t; Duplicate entry 'a', Error_code: 1062; x\nb\nc\n",
 	    MARIADB
 	    "[ERROR] Slave SQL: Could not execute Write_rows_v1 event on table site.t [hidden] Error_code: 1062\n[2 lines hidden]\n");
-	assert_gives(redact_server_log, MARIADB "[ERROR] InnoDB: File './ibdata1' is corrupted\n", NULL);
-	assert_gives(redact_cluster_log, "Dec  3 18:00:01 info: db_start_0[5] error output [ INFO: started ]\n", NULL);
-	assert_gives(redact_lines, "notice: Setting db-state[node1]: replica -> primary\naborted by x doing modify master-db=10\n", NULL);
-	assert_gives(redact_lines, "Operation 'reboot' targeting node1 by node2: OK\nthis node's server can't start\n", NULL);
+	assert_gives(redact_server_log, MARIADB "[ERROR] InnoDB: File './ibdata1' is corrupted\n", nullptr);
+	assert_gives(redact_cluster_log, "Dec  3 18:00:01 info: db_start_0[5] error output [ INFO: started ]\n", nullptr);
+	assert_gives(redact_lines, "notice: Setting db-state[node1]: replica -> primary\naborted by x doing modify master-db=10\n",
+		     nullptr);
+	assert_gives(redact_lines, "Operation 'reboot' targeting node1 by node2: OK\nthis node's server can't start\n", nullptr);
 	assert_gives(redact_screen,
 		     "NODE  ROLE\nnode1 primary\n\nnode2: not connected to the primary: error 2003: error connecting to master\n  "
 		     "'repl@node1:3306'\n"
 		     "    systole check\n",
-		     NULL);
+		     nullptr);
 	assert_gives(redact_screen, "node2: broken: error\n  1062: Duplicate entry 'a\n  b'\n    systole rebuild node2\n",
 		     "node2: broken: error 1062: Duplicate entry [hidden]\n    systole rebuild node2\n");
 }
@@ -210,7 +211,7 @@ TEST(an_option_file_keeps_its_settings_and_no_secret)
 					    "totem {\n\tkey: @\n}",
 					    "PASSWORD=@"};
 	for (int round = 0; round < 20000; round++) {
-		_cleanup_free_ char *text = form_fill(forms[any(ARRAY_LENGTH(forms))], false);
+		_cleanup_free_ char *text = form_fill(forms[any(countof(forms))], false);
 		assert_clean(redact_settings, text);
 	}
 }
@@ -297,7 +298,7 @@ static char *cib_fill(void)
 {
 	struct strbuf out = {0};
 	for (const char *at = cib; *at; at++) {
-		_cleanup_free_ char *value = *at == '@' ? value_make(true) : NULL;
+		_cleanup_free_ char *value = *at == '@' ? value_make(true) : nullptr;
 		for (const char *c = value; c && *c; c++)
 			strbuf_addf(&out, strchr("<&'\"\n]", *c) ? "&#%d;" : "%c", *c);
 		strbuf_addn(&out, at, !value);
@@ -318,7 +319,7 @@ TEST(a_cib_keeps_its_configuration_and_no_secret)
 	for (int round = 0; round < 300; round++) {
 		_cleanup_free_ char *text = cib_fill(), *shown = redact_cib(&(struct redactor){0}, text);
 		assert_clean(redact_cib, text);
-		for (size_t i = 0; i < ARRAY_LENGTH(kept); i++)
+		for (size_t i = 0; i < countof(kept); i++)
 			if (!strstr(shown, kept[i]))
 				fail_msg("%s is not in:\n%s", kept[i], shown);
 		text[any(strlen(text))] = '\0';
@@ -346,12 +347,12 @@ TEST(any_bytes_are_redacted_without_a_crash)
 					    "[a]\n!include b\npass='c' #\nd {"};
 	for (int round = 0; round < 20000; round++) {
 		struct redactor redactor = {0};
-		_cleanup_free_ char *text = str_dup(texts[any(ARRAY_LENGTH(texts))]);
+		_cleanup_free_ char *text = str_dup(texts[any(countof(texts))]);
 		for (size_t changes = any(6), length = strlen(text); changes--;)
 			text[any(length)] = any(2) ? (char)any(256) : "'\"\n =[]:"[any(8)];
 		redactor_learn_settings(&redactor, text);
 		redactor_learn_cib(&redactor, text);
-		_cleanup_free_ char *shown = all[any(ARRAY_LENGTH(all))](&redactor, text);
+		_cleanup_free_ char *shown = all[any(countof(all))](&redactor, text);
 		assert_true(strlen(shown) < 20 * strlen(text) + 50);
 		redactor_clear(&redactor);
 	}
@@ -359,11 +360,11 @@ TEST(any_bytes_are_redacted_without_a_crash)
 
 TEST(signals_and_limits_are_kept)
 {
-	assert_gives(redact_lines, "notice: Caught 'Terminated' signal\nnotice: Caught 'Child exited' signal\n", NULL);
+	assert_gives(redact_lines, "notice: Caught 'Terminated' signal\nnotice: Caught 'Child exited' signal\n", nullptr);
 	assert_gives(redact_server_log,
 		     MARIADB "[Warning] Could not increase number of max_open_files to more than 1024 (request: 32184)\n" MYSQL
 			     "[Warning] [MY-010142] [Server] Changed limits: table_open_cache: 431 (requested 4000)\n",
-		     NULL);
+		     nullptr);
 	assert_clean(redact_server_log, MARIADB "[ERROR] Slave SQL: Changed limits: " MARK);
 }
 
@@ -379,5 +380,5 @@ int main(void)
 	    cmocka_unit_test(any_bytes_are_redacted_without_a_crash),
 	    cmocka_unit_test(signals_and_limits_are_kept),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

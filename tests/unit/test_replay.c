@@ -32,7 +32,7 @@ static const char *const statements[][2] = {
 
 TEST(a_statement_names_what_it_changes)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(statements); i++) {
+	for (size_t i = 0; i < countof(statements); i++) {
 		_cleanup_(effects_clear) struct effects effects = effects_parse(statements[i][0], "s");
 		_cleanup_strbuf_ struct strbuf said = {0};
 		for (size_t e = 0; e < effects.count; e++) {
@@ -48,10 +48,10 @@ static char *inexact_after(const char *script)
 {
 	_cleanup_(omissions_clear) struct omissions omissions = {0};
 	_cleanup_free_ char *copy = str_dup(script);
-	char *changed = NULL, *rest = NULL;
+	char *changed = nullptr, *rest = nullptr;
 	omissions_add(&omissions, OMISSION_MEMORY, "s", "m");
 	omissions_add(&omissions, OMISSION_NAMED, "s", "t");
-	for (char *text = strtok_r(copy, ";", &rest); text && !changed; text = strtok_r(NULL, ";", &rest))
+	for (char *text = strtok_r(copy, ";", &rest); text && !changed; text = strtok_r(nullptr, ";", &rest))
 		(void)omissions_follow(&omissions, text, "s", &changed);
 	if (str_empty(changed))
 		str_set(&changed, changed ? "by a trigger" : "");
@@ -79,7 +79,7 @@ TEST(what_depends_on_missing_rows_is_noticed)
 	    {"CREATE TRIGGER g AFTER INSERT ON a FOR EACH ROW DELETE FROM b; INSERT INTO t SELECT * FROM a", ""},
 	    {"CREATE OR REPLACE FUNCTION f() RETURNS TEXT RETURN REPLACE('DELETE', 'D', ''); INSERT INTO t VALUES (f())", ""},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *changed = inexact_after(rows[i][0]);
 		if (!str_equal(changed, rows[i][1]))
 			fail_msg("%s: '%s'", rows[i][0], changed);
@@ -146,11 +146,11 @@ TEST(random_statements_are_survived)
 {
 	size_t inexact = 0;
 	for (unsigned int round = 1; round < SEEDS; round++) {
-		const char *good = statements[round % ARRAY_LENGTH(statements)][0];
+		const char *good = statements[round % countof(statements)][0];
 		size_t size = strlen(good);
 		_cleanup_free_ char *bytes = (char *)mutated(good, &size, &(unsigned int){round}),
 				    *text = str_printf("%.*s", (int)size, bytes), *changed = inexact_after(text);
-		_cleanup_(table_clear) struct table typed = table_typed(text, NULL);
+		_cleanup_(table_clear) struct table typed = table_typed(text, nullptr);
 		inexact += *changed != '\0';
 	}
 	assert_true(inexact > SEEDS / 10 && inexact < SEEDS / 2);
@@ -164,5 +164,5 @@ int main(void)
 	    cmocka_unit_test(rows_are_counted_in_each_form_and_random_changes_are_survived),
 	    cmocka_unit_test(random_statements_are_survived),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -39,7 +39,7 @@ static char *in_dir(const char *name)
 static void put(const char *name, const char *text, mode_t mode)
 {
 	_cleanup_free_ char *path = in_dir(name);
-	assert_int_equal(file_write(path, text, mode, NULL), 0);
+	assert_int_equal(file_write(path, text, mode, nullptr), 0);
 }
 
 static void make(const char *name)
@@ -58,9 +58,9 @@ static bool is_there(const char *name)
 static void backup_put(const char *position)
 {
 	_cleanup_free_ char *line = backup_format(&about), *count = in_dir("count"), *tree = in_dir("tree"), *path = in_dir("backup"),
-			    *said = NULL;
-	char *const from[] = {(char *)"/bin/tar", (char *)"-c", (char *)"-C", tree, (char *)".", NULL};
-	char *const to[] = {(char *)CHANNEL_PROGRAM, (char *)"pack", line, (char *)"5", (char *)"0", count, NULL};
+			    *said = nullptr;
+	char *const from[] = {(char *)"/bin/tar", (char *)"-c", (char *)"-C", tree, (char *)".", nullptr};
+	char *const to[] = {(char *)CHANNEL_PROGRAM, (char *)"pack", line, (char *)"5", (char *)"0", count, nullptr};
 	int output = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	const struct proc_helper reader = {.argv = from, .input = -1, .uid = geteuid(), .gid = getegid()},
 				 writer = {.argv = to, .input = -1, .uid = geteuid(), .gid = getegid(), .output = output};
@@ -78,15 +78,14 @@ static void backup_put(const char *position)
 	assert_int_equal(close(output), 0);
 }
 
-static int setup(void **state)
+static int setup(void **)
 {
 	static const char *const directories[] = {"data", "logs", "run", "state"};
 	const struct passwd *self = getpwuid(geteuid());
-	(void)state;
 	snprintf(dir, sizeof(dir), "/tmp/systole-restore-XXXXXX");
 	if (!mkdtemp(dir) || !self)
 		return -1;
-	for (size_t i = 0; i < ARRAY_LENGTH(directories); i++)
+	for (size_t i = 0; i < countof(directories); i++)
 		make(directories[i]);
 	_cleanup_free_ char *server = str_printf("#!/bin/sh\ncase \"$*\" in\n*--version*) echo 'mysqld  Ver 8.4.0 for Linux' ;;\n"
 						 "*--print-defaults*) echo '--log-bin=%s/logs/bin' ;;\n"
@@ -104,20 +103,18 @@ static int setup(void **state)
 	return 0;
 }
 
-static int teardown(void **state)
+static int teardown(void **)
 {
 	struct error err;
-	(void)state;
 	context_close(&ctx);
 	return tree_remove("/tmp", strrchr(dir, '/') + 1, &err);
 }
 
-static int unpack(void *data, const char *into, struct error *err)
+static int unpack(void *, const char *into, struct error *err)
 {
 	_cleanup_free_ char *path = in_dir("backup");
 	struct backup read;
 	int input = open(path, O_RDONLY | O_CLOEXEC);
-	(void)data;
 	assert_int_equal(backup_open(input, &read, err), 0);
 	_cleanup_gtid_ struct gtid_set *set = backup_unpack(&ctx, &read, input, into, err);
 	_cleanup_free_ char *position = gtid_set_format(set);
@@ -130,7 +127,7 @@ static int unpack(void *data, const char *into, struct error *err)
 static int restored(struct error *err)
 {
 	needs_user_0(); /* the server's program is asked for its options as root */
-	return backup_restore(&ctx, unpack, NULL, err);
+	return backup_restore(&ctx, unpack, nullptr, err);
 }
 
 static void refused(const char *why)
@@ -167,7 +164,7 @@ TEST(nothing_is_left_of_a_backup_that_is_torn_or_altered)
 	assert_int_equal(stat(path, &st), 0);
 	assert_int_equal(truncate(path, st.st_size - 300), 0);
 	refused("truncated");
-	assert_int_equal(tree_remove(dir, "tree", NULL), 0);
+	assert_int_equal(tree_remove(dir, "tree", nullptr), 0);
 	backup_put("358df57b-fdfd-11f1-8b52-76fa84a5ae78:1-4");
 	refused("altered");
 }
@@ -193,7 +190,7 @@ TEST(what_a_rebuild_has_left_is_kept_for_good_by_a_restore)
 	assert_int_equal(restored(&err), 0);
 	assert_true(is_there("data/.systole-damaged/20261228T010420Z/ibdata1"));
 	assert_int_equal(backup_leftovers_keep(&ctx, &err), 0);
-	assert_int_equal(glob(copies, 0, NULL, &found), 0);
+	assert_int_equal(glob(copies, 0, nullptr, &found), 0);
 }
 
 int main(void)
@@ -205,5 +202,5 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(what_a_rebuild_has_left_is_kept_for_good_by_a_restore, setup, teardown),
 	};
 	root_pretend();
-	return cmocka_run_group_tests_name("restore", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("restore", tests, nullptr, nullptr);
 }

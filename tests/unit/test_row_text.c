@@ -13,7 +13,7 @@
 static char *literal_of(enum column_kind kind, const char *value, size_t length)
 {
 	_cleanup_strbuf_ struct strbuf out = {0};
-	return column_literal_add(&out, kind, value, length) ? strbuf_take(&out) : NULL;
+	return column_literal_add(&out, kind, value, length) ? strbuf_take(&out) : nullptr;
 }
 
 static void assert_literal(enum column_kind kind, const char *value, const char *expected)
@@ -59,20 +59,20 @@ TEST(a_generated_column_tells_the_moment_that_it_converts)
 	assert_moment("cast(from_unixtime((`ms` / 1000)) as date)", "FROM_UNIXTIME((`ms` / 1000))");
 	assert_moment("from_unixtime(ifnull(`a,)`,0),'%Y')", "FROM_UNIXTIME(ifnull(`a,)`,0))");
 	assert_moment("unix_timestamp(`placed`) * 1000", "CONVERT_TZ(`placed`, @@GLOBAL.time_zone, '+00:00')");
-	assert_moment("`price` * 2", NULL);
-	assert_moment("from_unixtime(`cut", NULL);
-	assert_moment(NULL, NULL);
+	assert_moment("`price` * 2", nullptr);
+	assert_moment("from_unixtime(`cut", nullptr);
+	assert_moment(nullptr, nullptr);
 }
 
 TEST(bytes_stay_bytes_and_members_are_numbers)
 {
 	_cleanup_free_ char *bytes = literal_of(COLUMN_BYTES, "a\0'\\\n\r\032\xff", 8);
 	assert_string_equal(bytes, "_binary'a\\0\\'\\\\\\n\\r\\Z\xff'");
-	assert_literal(COLUMN_BYTES, NULL, "NULL");
+	assert_literal(COLUMN_BYTES, nullptr, "NULL");
 	assert_literal(COLUMN_BYTES, "NULL", "_binary'NULL'");
 	assert_literal(COLUMN_MEMBERS, "18446744073709551615", "18446744073709551615");
-	assert_literal(COLUMN_MEMBERS, "1); DROP TABLE t", NULL);
-	assert_literal(COLUMN_MEMBERS, "", NULL);
+	assert_literal(COLUMN_MEMBERS, "1); DROP TABLE t", nullptr);
+	assert_literal(COLUMN_MEMBERS, "", nullptr);
 }
 
 TEST(a_real_number_keeps_each_bit)
@@ -86,14 +86,14 @@ TEST(a_real_number_keeps_each_bit)
 		point_make(number, point);
 		_cleanup_free_ char *literal = literal_of(COLUMN_REAL, point, sizeof(point));
 		assert_true(!literal == !__builtin_isfinite(number));
-		double found = literal ? strtod(literal + 1, NULL) : number;
+		double found = literal ? strtod(literal + 1, nullptr) : number;
 		memcpy(&found_bits, &found, sizeof(found_bits));
 		assert_true(found_bits == bits);
 	}
 	point_make(-0.0, point);
 	_cleanup_free_ char *zero = literal_of(COLUMN_REAL, point, sizeof(point));
 	assert_string_equal(zero, "-1e-300 * 1e-300");
-	assert_literal(COLUMN_REAL, "12345.7", NULL);
+	assert_literal(COLUMN_REAL, "12345.7", nullptr);
 }
 
 TEST(only_a_default_that_may_be_misprinted_is_set_again)
@@ -102,7 +102,7 @@ TEST(only_a_default_that_may_be_misprinted_is_set_again)
 	point_make(999999, point);
 	assert_null(column_default_correction(COLUMN_REAL, point, sizeof(point)));
 	assert_null(column_default_correction(COLUMN_BYTES, "new", 3));
-	assert_null(column_default_correction(COLUMN_BYTES, NULL, 0));
+	assert_null(column_default_correction(COLUMN_BYTES, nullptr, 0));
 	point_make(1234567, point);
 	_cleanup_free_ char *number = column_default_correction(COLUMN_REAL, point, sizeof(point));
 	_cleanup_free_ char *bytes = column_default_correction(COLUMN_BYTES, "\xff\0", 2);
@@ -116,9 +116,9 @@ TEST(a_document_with_typed_values_is_built_again)
 	assert_literal(COLUMN_JSON, "![null, null] {\"2020-01-02\": [\"2020-01-02\", \"-03:04:05.000000\", 1e300, true]}",
 		       "(CAST(JSON_OBJECT(JSON_UNQUOTE(_utf8mb4'\"2020-01-02\"'),JSON_ARRAY(CAST('2020-01-02' AS DATE),"
 		       "CAST('-03:04:05.000000' AS TIME(6)),1e300,CAST(_utf8mb4'true' AS JSON))) AS JSON))");
-	assert_literal(COLUMN_JSON, "![null, null] [1", NULL);
-	assert_literal(COLUMN_JSON, "![null, null] [1] 2", NULL);
-	assert_literal(COLUMN_JSON, "![null, null] \"open", NULL);
+	assert_literal(COLUMN_JSON, "![null, null] [1", nullptr);
+	assert_literal(COLUMN_JSON, "![null, null] [1] 2", nullptr);
+	assert_literal(COLUMN_JSON, "![null, null] \"open", nullptr);
 }
 
 /* Tells whether a literal is one line, closes its quotes and parentheses, and neither ends the statement nor begins a comment. */
@@ -153,7 +153,7 @@ TEST(random_values_are_contained_or_refused)
 		_cleanup_strbuf_ struct strbuf value = {0};
 		strbuf_add(&value, i % 2 ? "![\"$\"] " : "![] ");
 		for (uint64_t count = 1 + random_next(&state) % 6; count; count--)
-			strbuf_add(&value, parts[random_next(&state) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&value, parts[random_next(&state) % countof(parts)]);
 		for (enum column_kind kind = 0; kind < COLUMN_KIND_COUNT; kind++) {
 			_cleanup_free_ char *literal = literal_of(kind, value.text, value.length);
 			if (literal && !is_contained(literal))
@@ -175,5 +175,5 @@ int main(void)
 	    cmocka_unit_test(a_document_with_typed_values_is_built_again),
 	    cmocka_unit_test(random_values_are_contained_or_refused),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

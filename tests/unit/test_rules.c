@@ -69,7 +69,7 @@ static char *findings(const char *cib, const char *corosync, bool pcs)
 TEST(what_readme_and_the_lab_have_is_right)
 {
 	static const char *const names[] = {"readme-pcs", "readme-crmsh", "lab"};
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		_cleanup_free_ char *cib = cib_read(names[i]), *found = findings(cib, THREE_NODES QUORUM(""), true);
 		assert_string_equal(found, "");
 	}
@@ -154,8 +154,8 @@ static const struct {
 TEST(each_thing_that_is_wrong_is_found_with_the_command_that_mends_it)
 {
 	_cleanup_free_ char *right = cib_read("readme-pcs");
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
-		_cleanup_free_ char *cib = changed(right, cases[i].from, cases[i].to), *found = findings(cib, NULL, true);
+	for (size_t i = 0; i < countof(cases); i++) {
+		_cleanup_free_ char *cib = changed(right, cases[i].from, cases[i].to), *found = findings(cib, nullptr, true);
 		assert_string_equal(found, cases[i].found);
 	}
 }
@@ -164,7 +164,7 @@ TEST(without_pcs_the_commands_are_those_of_pacemaker_and_crmsh)
 {
 	_cleanup_free_ char *right = cib_read("readme-pcs"), *one = changed(right, META("notify", "true"), ""),
 			    *two = changed(one, PROPERTY("cluster-delay", "10s"), ""), *three = changed(two, COLOCATION, ""),
-			    *found = findings(three, NULL, false);
+			    *found = findings(three, nullptr, false);
 	assert_string_equal(found,
 			    "cluster-delay: not set -> crm_attribute --name cluster-delay --update 10s\n"
 			    "db notify: not set -> crm_resource --resource db-clone --meta --set-parameter notify --parameter-value true\n"
@@ -201,7 +201,7 @@ TEST(a_matter_of_taste_is_right)
 	     "<nvpair name=\"datadir\" value=\"/srv\"/></instance_attributes></primitive><clone id=\"db-clone\">"},
 	};
 	_cleanup_free_ char *right = cib_read("readme-pcs");
-	for (size_t i = 0; i < ARRAY_LENGTH(tastes); i++) {
+	for (size_t i = 0; i < countof(tastes); i++) {
 		_cleanup_free_ char *cib = changed(right, tastes[i].from, tastes[i].to),
 				    *found = findings(cib, THREE_NODES QUORUM(""), true);
 		assert_string_equal(found, "");
@@ -211,7 +211,7 @@ TEST(a_matter_of_taste_is_right)
 TEST(a_single_resource_is_to_become_a_clone)
 {
 	_cleanup_free_ char *right = cib_read("readme-pcs"), *open = changed(right, "<clone id=\"db-clone\">", "<group id=\"g\">"),
-			    *cib = changed(open, "</clone>", "</group>"), *found = findings(cib, NULL, true);
+			    *cib = changed(open, "</clone>", "</group>"), *found = findings(cib, nullptr, true);
 	assert_string_equal(found, "db clone: a single resource -> pcs resource promotable db notify=true interleave=true\n");
 }
 
@@ -230,10 +230,10 @@ TEST(two_nodes_need_what_three_must_not_have)
 	    {THREE_NODES QUORUM("  two_node: 1\n"),
 	     "two_node: 1 -> on all nodes, in /etc/corosync/corosync.conf, section quorum: no two_node; then corosync-cfgtool -R\n"},
 	    {THREE_NODES QUORUM("  # two_node: 1\n"), ""},
-	    {NULL, ""},
+	    {nullptr, ""},
 	};
 	_cleanup_free_ char *cib = cib_read("readme-pcs");
-	for (size_t i = 0; i < ARRAY_LENGTH(quorums); i++) {
+	for (size_t i = 0; i < countof(quorums); i++) {
 		_cleanup_free_ char *found = findings(cib, quorums[i].corosync, true);
 		assert_string_equal(found, quorums[i].found);
 	}
@@ -247,7 +247,7 @@ TEST(one_device_for_two_nodes_delays_one_of_them)
 
 TEST(before_there_is_a_resource_the_cluster_is_looked_at)
 {
-	_cleanup_free_ char *found = findings("<cib><configuration><nodes/><resources/></configuration></cib>", NULL, true);
+	_cleanup_free_ char *found = findings("<cib><configuration><nodes/><resources/></configuration></cib>", nullptr, true);
 	assert_string_equal(found, "fencing device: none -> pcs stonith create fence-NODE AGENT ... pcmk_host_list=NODE\n"
 				   "load-threshold: not set -> pcs property set load-threshold=10000%\n"
 				   "cluster-delay: not set -> pcs property set cluster-delay=10s\n"
@@ -278,7 +278,7 @@ TEST(a_providers_address_needs_the_constraints_and_without_fencing_no_freeze)
 		       "no-quorum-policy=stop\n" STOP_BLOCKS},
 	    {stops, STOP_BLOCKS},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *found = findings(rows[i][0], THREE_NODES QUORUM(""), true);
 		assert_string_equal(found, rows[i][1]);
 	}
@@ -289,7 +289,7 @@ TEST(two_voters_and_other_resources_need_fencing)
 	_cleanup_free_ char *fenced = cib_read("readme-pcs"), *cib = changed(fenced, OPTIONS, OPTIONS PROPERTY("stonith-enabled", "false")),
 			    *pair = changed(cib, META("notify", "true"), META("notify", "true") META("clone-max", "2")),
 			    *other = changed(cib, "<clone ", "<primitive id=\"disk\" class=\"ocf\" type=\"Filesystem\"/><clone "),
-			    *of_pair = findings(pair, NULL, true), *of_other = findings(other, NULL, true);
+			    *of_pair = findings(pair, nullptr, true), *of_other = findings(other, nullptr, true);
 	assert_string_equal(of_pair, "stonith-enabled: false -> pcs property set stonith-enabled=true\n" UNFENCED);
 	assert_true(str_starts(of_other, "resources without fencing: disk -> "));
 }
@@ -303,7 +303,7 @@ static char *with_setting(const char *cib, const char *kind, const char *name, c
 	    {"default", "<meta_attributes id=\"rsc_defaults-meta_attributes\">"},
 	};
 	_cleanup_free_ char *pair = str_printf("<nvpair id=\"new\" name=\"%s\" value=\"%s\"/>", name, value);
-	for (size_t i = 0; i < ARRAY_LENGTH(sets); i++) {
+	for (size_t i = 0; i < countof(sets); i++) {
 		_cleanup_free_ char *set = str_printf("%s%s", sets[i][1], pair);
 		if (str_equal(kind, sets[i][0]))
 			return changed(cib, sets[i][1], set);
@@ -314,7 +314,7 @@ static char *with_setting(const char *cib, const char *kind, const char *name, c
 		return changed(cib, "<rsc_defaults>", set);
 	}
 	/* Every other kind is the name of an operation. All of the database's that have this name get the setting. */
-	xmlDoc *document = xmlReadDoc(BAD_CAST cib, NULL, NULL, 0);
+	xmlDoc *document = xmlReadDoc(BAD_CAST cib, nullptr, nullptr, 0);
 	xmlXPathContext *xpath = xmlXPathNewContext(document);
 	_cleanup_free_ char *expression = str_printf("//primitive[@id='db']//op[@name='%s']", kind);
 	xmlXPathObject *found = xmlXPathEval(BAD_CAST expression, xpath);
@@ -334,7 +334,7 @@ static char *with_setting(const char *cib, const char *kind, const char *name, c
 /* Returns who names what is wrong with a CIB: "agent" (and `systole check` with the same cure), "check" alone, or "nobody". */
 static const char *named_by(const char *cib, const char *corosync)
 {
-	xmlDoc *document = xmlReadDoc(BAD_CAST cib, NULL, NULL, 0);
+	xmlDoc *document = xmlReadDoc(BAD_CAST cib, nullptr, nullptr, 0);
 	const struct hazard_sources sources = {.configuration = xmlFirstElementChild(xmlDocGetRootElement(document)), .corosync = corosync};
 	_cleanup_free_ char *message = hazard_message(&sources, "db");
 	_cleanup_free_ char *found = findings(cib, corosync, true);
@@ -384,16 +384,12 @@ TEST(the_agent_names_fencing_and_quorum_that_allow_no_failover)
 			    *uncovered = changed(right, "value=\"node3\"", "value=\"node4\""),
 			    *cloud = changed(unfenced, "type=\"IPaddr2\"", "type=\"aws-vpc-move-ip\"");
 	const char *const rows[][2] = {
-	    {pair, NULL},
-	    {bare_pair, NULL},
-	    {uncovered, NULL},
-	    {cloud, NULL},
-	    {right, TWO_NODES QUORUM("")},
-	    {right, TWO_NODES QUORUM("  two_node: 1\n  wait_for_all: 0\n")},
+	    {pair, nullptr},  {bare_pair, nullptr},	     {uncovered, nullptr},
+	    {cloud, nullptr}, {right, TWO_NODES QUORUM("")}, {right, TWO_NODES QUORUM("  two_node: 1\n  wait_for_all: 0\n")},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		assert_string_equal(named_by(rows[i][0], rows[i][1]), "agent");
-	_cleanup_free_ char *of_bare_pair = findings(bare_pair, NULL, true);
+	_cleanup_free_ char *of_bare_pair = findings(bare_pair, nullptr, true);
 	assert_non_null(strstr(of_bare_pair, "--witness"));
 	assert_string_equal(named_by(no_device, THREE_NODES QUORUM("")), "agent");
 }
@@ -407,9 +403,9 @@ TEST(the_agent_names_each_order_of_the_address_that_is_missing_or_wrong)
 	    {"kind=\"Optional\"", "kind=\"Mandatory\""},
 	};
 	_cleanup_free_ char *right = cib_read("readme-pcs");
-	for (size_t i = 0; i < ARRAY_LENGTH(changes); i++) {
+	for (size_t i = 0; i < countof(changes); i++) {
 		_cleanup_free_ char *cib = changed(right, changes[i][0], changes[i][1]);
-		assert_string_equal(named_by(cib, NULL), "agent");
+		assert_string_equal(named_by(cib, nullptr), "agent");
 	}
 }
 
@@ -425,7 +421,7 @@ TEST(the_agent_names_a_corosync_that_is_not_encrypted)
 	    {TOTEM("") "nodelist {\n  node {\n    ring0_addr: 127.0.0.1\n  }\n}\n", "nobody"},
 	};
 	_cleanup_free_ char *cib = cib_read("readme-pcs");
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		assert_string_equal(named_by(cib, rows[i][0]), rows[i][1]);
 }
 
@@ -442,11 +438,11 @@ TEST(only_fencing_without_any_means_halts_the_cluster)
 	    {PROPERTY("stonith-watchdog-timeout", "10s"), "", false},
 	    {"", "<primitive class=\"stonith\"><meta_attributes>" META("target-role", "Stopped") "</meta_attributes></primitive>", false},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *text =
 		    str_printf("<configuration><crm_config>" OPTIONS "%s</cluster_property_set></crm_config><resources>%s</resources></configuration>",
 			       rows[i].properties, rows[i].resources);
-		xmlDoc *document = xmlReadDoc(BAD_CAST text, NULL, NULL, 0);
+		xmlDoc *document = xmlReadDoc(BAD_CAST text, nullptr, nullptr, 0);
 		assert_int_equal(fencing_halts_cluster(xmlDocGetRootElement(document)), rows[i].halts);
 		xmlFreeDoc(document);
 	}
@@ -460,15 +456,15 @@ static const char *named_after(const char *const *changes)
 		_cleanup_free_ char *before = cib;
 		cib = changed(before, changes[0], changes[1]);
 	}
-	xmlDoc *document = xmlReadDoc(BAD_CAST cib, NULL, NULL, 0);
+	xmlDoc *document = xmlReadDoc(BAD_CAST cib, nullptr, nullptr, 0);
 	const struct hazard_sources sources = {.configuration = xmlFirstElementChild(xmlDocGetRootElement(document))};
 	_cleanup_free_ char *message = hazard_message(&sources, "db");
 	xmlFreeDoc(document);
 	return message ? "agent" : "not the agent";
 }
 
-#define SOUND(...) assert_string_equal(named_after((const char *const[]){__VA_ARGS__, NULL}), "not the agent")
-#define HARMFUL(...) assert_string_equal(named_after((const char *const[]){__VA_ARGS__, NULL}), "agent")
+#define SOUND(...) assert_string_equal(named_after((const char *const[]){__VA_ARGS__, nullptr}), "not the agent")
+#define HARMFUL(...) assert_string_equal(named_after((const char *const[]){__VA_ARGS__, nullptr}), "agent")
 #define DB "<primitive id=\"db\" class=\"ocf\" type=\"mysql\" provider=\"systole\">"
 #define CLONE "<clone id=\"db-clone\">"
 /* The database's primitive becomes a template, and the clone gets this one. */
@@ -533,12 +529,12 @@ TEST(the_guard_leaves_only_a_pair_alone_in_which_neither_node_gets_quorum)
 	    {"ignore", TWO_NODES QUORUM("  expected_votes: 1\n"), false},
 	    {"ignore", "nodelist {\n  node {\n    quorum_votes: 2\n  }\n  node {\n    quorum_votes: 1\n  }\n}\n" QUORUM(""), false},
 	    {"ignore", THREE_NODES QUORUM(""), false},
-	    {"ignore", NULL, false},
+	    {"ignore", nullptr, false},
 	};
 	_cleanup_free_ char *right = cib_read("readme-pcs");
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *cib = with_setting(right, "property", "no-quorum-policy", rows[i].policy);
-		xmlDoc *document = xmlReadDoc(BAD_CAST cib, NULL, NULL, 0);
+		xmlDoc *document = xmlReadDoc(BAD_CAST cib, nullptr, nullptr, 0);
 		struct hazard_sources sources = {.configuration = xmlFirstElementChild(xmlDocGetRootElement(document))};
 		sources.corosync = rows[i].corosync;
 		assert_int_equal(pair_ignores_quorum(&sources), rows[i].left_alone);
@@ -549,7 +545,7 @@ TEST(the_guard_leaves_only_a_pair_alone_in_which_neither_node_gets_quorum)
 static struct forecast forecast_of(const char *cib, struct totem totem, uint64_t fenced_ms)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
-	assert_int_equal(overview_read(cib, &overview, NULL), 0);
+	assert_int_equal(overview_read(cib, &overview, nullptr), 0);
 	return forecast_make(&overview, &(struct rules_texts){.pcs = true}, totem, fenced_ms);
 }
 
@@ -584,17 +580,17 @@ TEST(the_forecast_counts_the_slowest_resource_that_pacemaker_may_start_or_stop)
 	    {OTHER("a", "") OTHER("b", TIMEOUT("stop", "2min")), "", " 120.0 s  at most, if Pacemaker is busy with the stop of b", true},
 	    {OTHER("a", ""), "<rsc_order first='db' then='a'/>", "  20.0 s  at most, if Pacemaker is busy with the start of a", false},
 	    {"<group id='g'>" OTHER("a", TIMEOUT("start", "90")) "</group>", "", "  90.0 s  at most", false},
-	    {OTHER("a", LEFT("is-managed", "false")) OTHER("b", LEFT("target-role", "Stopped")), "", NULL, false},
-	    {"<primitive id='f' class='stonith'/><primitive id='vip' class='ocf' type='IPaddr2'/>", "", NULL, false},
+	    {OTHER("a", LEFT("is-managed", "false")) OTHER("b", LEFT("target-role", "Stopped")), "", nullptr, false},
+	    {"<primitive id='f' class='stonith'/><primitive id='vip' class='ocf' type='IPaddr2'/>", "", nullptr, false},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *cib = str_printf("<cib><configuration><resources><primitive id='db' class='ocf' provider='systole' type='mysql'/>"
 						      "%s</resources><constraints>%s</constraints></configuration></cib>",
 						      rows[i].resources, rows[i].constraints);
 		_cleanup_(forecast_clear) struct forecast forecast = forecast_of(cib, (struct totem){1000, 1200}, 0);
 		_cleanup_free_ char *text = forecast_text(&forecast);
-		assert_int_equal(strstr(text, rows[i].wanted ? rows[i].wanted : "at most") != NULL, rows[i].wanted != NULL);
-		assert_int_equal(strstr(text, "is-managed") != NULL, rows[i].has_command);
+		assert_int_equal(strstr(text, rows[i].wanted ? rows[i].wanted : "at most") != nullptr, rows[i].wanted != nullptr);
+		assert_int_equal(strstr(text, "is-managed") != nullptr, rows[i].has_command);
 	}
 }
 
@@ -603,7 +599,7 @@ TEST(a_pair_without_a_device_is_sent_to_a_witness)
 	_cleanup_free_ char *found = findings("<cib><configuration><crm_config>" OPTIONS PROPERTY(
 						  "stonith-enabled", "false") "</cluster_property_set></crm_config><nodes><node uname='a'/>"
 									      "<node uname='b'/></nodes></configuration></cib>",
-					      NULL, true);
+					      nullptr, true);
 	assert_non_null(strstr(found, "-> systole setup --apply --ssh --witness NODE\n"));
 	assert_null(strstr(found, "stonith-enabled=true"));
 }
@@ -638,5 +634,5 @@ int main(void)
 	    cmocka_unit_test(a_pair_without_a_device_is_sent_to_a_witness),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -38,8 +38,8 @@ static void problem_add(void *data, const struct finding *finding)
 static void assert_shows(const char *wanted, const char *unwanted)
 {
 	_cleanup_strbuf_ struct strbuf all = {0};
-	_cleanup_free_ char *headline = database_summary(&overview, database, NOW), *metrics = metrics_text(&overview, NULL);
-	_cleanup_(notes_clear) struct notes notes = notes_collect(database, NULL);
+	_cleanup_free_ char *headline = database_summary(&overview, database, NOW), *metrics = metrics_text(&overview, nullptr);
+	_cleanup_(notes_clear) struct notes notes = notes_collect(database, nullptr);
 	strbuf_addf(&all, "%s\n", headline);
 	for (size_t i = 0; i < database->count; i++) {
 		_cleanup_free_ char *state = node_state_shown(database, &nodes[i]), *age = age_text(nodes[i].since, NOW);
@@ -170,8 +170,8 @@ TEST(an_outage_is_in_the_headline_the_problems_and_the_metrics)
 	cluster_make("A-");
 	reports(&nodes[0], STATE_PRIMARY, REASON_COMMITS_WAIT, "commits are blocked");
 	assert_shows("Clients cannot write: commits are blocked.", "is running without");
-	assert_shows("problem: commits are blocked", NULL);
-	assert_shows("systole_primary{cluster=\"systole@n1\",database=\"db\",node=\"n1\"} 0", NULL);
+	assert_shows("problem: commits are blocked", nullptr);
+	assert_shows("systole_primary{cluster=\"systole@n1\",database=\"db\",node=\"n1\"} 0", nullptr);
 	cluster_make("VRR");
 	assert_shows("Clients cannot write: the resource vip has not started yet.", "can survive");
 	assert_false(database_is_served(&overview, database));
@@ -212,7 +212,7 @@ TEST(a_single_node_says_that_it_has_the_only_copy)
 TEST(an_offline_node_has_no_age)
 {
 	cluster_make("PR-");
-	assert_shows("n2 ok 87 s\nn3 offline -\n", NULL);
+	assert_shows("n2 ok 87 s\nn3 offline -\n", nullptr);
 }
 
 TEST(only_a_witness_pair_with_one_link_is_advised_to_get_a_second)
@@ -241,12 +241,12 @@ static void assert_doubt(const char *kinds, const char *differences, const char 
 				"diverged: transactions do not fit: " DUPLICATE "; Duplicate entry");
 		if (!strchr("kof", kind))
 			continue;
-		nodes[i].kept = evidence_kept_add(NULL, "/data/.systole-damaged/20261222T030712Z", 1);
+		nodes[i].kept = evidence_kept_add(nullptr, "/data/.systole-damaged/20261222T030712Z", 1);
 		nodes[i].rebuilds =
-		    evidence_rebuild_add(NULL, "20261222T030712Z", kind == 'f' ? NULL : "n1", kind == 'k' ? DUPLICATE : "other");
+		    evidence_rebuild_add(nullptr, "20261222T030712Z", kind == 'f' ? nullptr : "n1", kind == 'k' ? DUPLICATE : "other");
 	}
 	_cleanup_free_ char *doubt = kept_primary_doubt(database);
-	if (wanted ? !str_starts(doubt, wanted) : doubt != NULL)
+	if (wanted ? !str_starts(doubt, wanted) : doubt != nullptr)
 		fail_msg("%s with %s: %s", kinds, differences, doubt ? doubt : "no doubt");
 }
 
@@ -259,10 +259,10 @@ TEST(the_primary_is_doubted_unless_a_replica_agrees_with_it)
 	assert_doubt("SSS", "eee", "All replicas");
 	assert_doubt("PRW", ".k.", "No other replica");
 	assert_doubt("PR-", ".e.", "No other replica");
-	assert_doubt("PRR", ".k.", NULL);
-	assert_doubt("PRR", ".ko", NULL);
-	assert_doubt("PRR", ".ff", NULL);
-	assert_doubt("PRRRR", ".kkk.", NULL);
+	assert_doubt("PRR", ".k.", nullptr);
+	assert_doubt("PRR", ".ko", nullptr);
+	assert_doubt("PRR", ".ff", nullptr);
+	assert_doubt("PRRRR", ".kkk.", nullptr);
 }
 
 int main(void)
@@ -285,5 +285,5 @@ int main(void)
 	    cmocka_unit_test(only_a_witness_pair_with_one_link_is_advised_to_get_a_second),
 	    cmocka_unit_test(the_primary_is_doubted_unless_a_replica_agrees_with_it),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -42,7 +42,7 @@ static char *kept(int number)
 {
 	_cleanup_free_ char *path = str_printf("%s/hung.%d", dir, number);
 	struct error err;
-	char *text = NULL;
+	char *text = nullptr;
 
 	assert_int_equal(file_read(path, 1 << 20, &text, &err), 0);
 	return text;
@@ -56,7 +56,7 @@ TEST(its_threads_and_the_reason_are_kept_also_when_it_answers_nothing)
 	scene_keep(&ctx, "it does not answer");
 	_cleanup_free_ char *text = kept(1), *thread = str_printf("thread %d\ncomm: ", (int)pid);
 	kill(pid, SIGKILL);
-	waitpid(pid, NULL, 0);
+	waitpid(pid, nullptr, 0);
 	assert_non_null(strstr(text, "it does not answer"));
 	assert_non_null(strstr(text, thread));
 	assert_non_null(strstr(text, "== Its sessions"));
@@ -73,7 +73,7 @@ TEST(the_last_five_are_kept)
 		scene_keep(&ctx, reason);
 	}
 	kill(pid, SIGKILL);
-	waitpid(pid, NULL, 0);
+	waitpid(pid, nullptr, 0);
 	_cleanup_free_ char *newest = kept(1), *oldest = kept(5), *none = kept(6);
 	assert_non_null(strstr(newest, "reason 6"));
 	assert_non_null(strstr(oldest, "reason 2"));
@@ -94,17 +94,15 @@ TEST(what_the_engine_says_is_kept_without_statements)
 	assert_string_equal(none, "");
 }
 
-static int setup(void **state)
+static int setup(void **)
 {
-	(void)state;
 	return mkdtemp(dir) ? 0 : -1;
 }
 
-static int teardown(void **state)
+static int teardown(void **)
 {
 	struct error ignored;
 
-	(void)state;
 	return tree_remove("/tmp", dir + strlen("/tmp/"), &ignored);
 }
 

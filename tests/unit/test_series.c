@@ -16,13 +16,14 @@ static uint64_t transactions;
 /* Adds a transaction of a table in the schema shop, and returns its number. It is wanted unless the table's name begins with "other". */
 static uint64_t logged(uint64_t after_s, uint32_t session, enum effect_kind kind, const char *table, uint64_t rows)
 {
-	struct table_change change = {.effect = {.kind = kind, .table = {kind == EFFECT_INSERT ? NULL : str_dup("shop"), str_dup(table)}},
-				      .rows = rows,
-				      .time_s = NOON + after_s,
-				      .history = 1,
-				      .offset = ++transactions,
-				      .session = session,
-				      .is_wanted = !table || !str_starts(table, "other")};
+	struct table_change change = {
+	    .effect = {.kind = kind, .table = {kind == EFFECT_INSERT ? nullptr : str_dup("shop"), str_dup(table)}},
+	    .rows = rows,
+	    .time_s = NOON + after_s,
+	    .history = 1,
+	    .offset = ++transactions,
+	    .session = session,
+	    .is_wanted = !table || !str_starts(table, "other")};
 	snprintf(change.gtid, sizeof(change.gtid), "0-1-%llu", (unsigned long long)transactions);
 	collection_add(&found, change);
 	return transactions;
@@ -33,7 +34,7 @@ static uint64_t loaded(uint64_t after_s, uint64_t takes_s, uint32_t session, con
 {
 	uint64_t drop = logged(after_s, session, EFFECT_DROP_TABLE, table, 0);
 	logged(after_s, session, EFFECT_CREATE, table, 0);
-	logged(after_s + takes_s, session, EFFECT_INSERT, NULL, 0);
+	logged(after_s + takes_s, session, EFFECT_INSERT, nullptr, 0);
 	return drop;
 }
 
@@ -104,7 +105,7 @@ TEST(a_huge_change_does_not_join_the_applications_large_ones)
 
 TEST(a_dump_that_mends_a_dropped_schema_is_not_the_mistake)
 {
-	uint64_t first = logged(0, 3, EFFECT_DROP_SCHEMA, NULL, 0);
+	uint64_t first = logged(0, 3, EFFECT_DROP_SCHEMA, nullptr, 0);
 	loaded(HOUR, 1, 7, "a");
 	loaded(HOUR + 1, 1, 7, "b");
 	expect_offered(first, 1);
@@ -145,7 +146,7 @@ TEST(nothing_is_offered_if_the_search_begins_inside_a_series)
 	logged(0, 7, EFFECT_TRUNCATE, "a", 0);
 	assert_int_equal(ranked(NOON - 5), DOUBT_BEGINNING);
 	assert_int_equal(ranked(NOON - HOUR), DOUBT_NONE);
-	logged(HOUR, 8, EFFECT_INSERT, NULL, 0);
+	logged(HOUR, 8, EFFECT_INSERT, nullptr, 0);
 	loaded(HOUR, 1, 8, "b");
 	assert_int_equal(ranked(NOON - HOUR), DOUBT_BEGINNING);
 }
@@ -159,7 +160,7 @@ TEST(nothing_is_offered_if_the_beginning_of_a_series_had_no_room)
 		logged(second, 0, EFFECT_DELETE, "a", 1000);
 	assert_int_equal(ranked(0), DOUBT_BEGINNING);
 	assert_int_equal(ranking.unlisted + ranking.shown[0].wanted_count, MANY);
-	forget(NULL);
+	forget(nullptr);
 	for (uint64_t second = 0; second < MANY; second++)
 		logged(second, 7, EFFECT_TRUNCATE, "a", 0);
 	assert_int_equal(ranked(0), DOUBT_BEGINNING);
@@ -181,5 +182,5 @@ int main(void)
 	    cmocka_unit_test_teardown(nothing_is_offered_if_the_search_begins_inside_a_series, forget),
 	    cmocka_unit_test_teardown(nothing_is_offered_if_the_beginning_of_a_series_had_no_room, forget),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -40,7 +40,7 @@ TEST(an_error_keeps_its_cause_and_its_table_and_no_value)
 	    {"'ann' is no customer", ""},
 	    {"", ""},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		_cleanup_free_ char *shown = server_error_without_values(cases[i][0]);
 		assert_string_equal(shown, cases[i][1]);
 	}
@@ -60,7 +60,7 @@ TEST(an_error_that_has_only_names_stays_whole)
 	    "Fatal error: Illegal or unknown default time zone 'Europe/Berlin'",
 	    "Clone Donor Error: 3634 : Too many concurrent clone operations. Maximum allowed - 1.",
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(errors); i++) {
+	for (size_t i = 0; i < countof(errors); i++) {
 		_cleanup_free_ char *shown = server_message_without_values(1105, errors[i]);
 		assert_string_equal(shown, errors[i]);
 	}
@@ -75,10 +75,10 @@ TEST(no_value_is_left_whatever_it_contains_and_wherever_the_error_is_cut_off)
 	uint32_t state = 116;
 	for (unsigned int round = 0; round < 20000; round++) {
 		_cleanup_strbuf_ struct strbuf error = {0};
-		strbuf_add(&error, before[round % ARRAY_LENGTH(before)]);
+		strbuf_add(&error, before[round % countof(before)]);
 		for (unsigned int i = 0; i < 8; i++) {
 			state = state * 1664525 + 1013904223;
-			strbuf_add(&error, pieces[(state >> 16) % ARRAY_LENGTH(pieces)]);
+			strbuf_add(&error, pieces[(state >> 16) % countof(pieces)]);
 		}
 		_cleanup_free_ char *cut = str_ndup(error.text, round % 3 ? error.length : (state >> 8) % error.length);
 		_cleanup_free_ char *shown = server_error_without_values(cut);
@@ -93,5 +93,5 @@ int main(void)
 	    cmocka_unit_test(an_error_that_has_only_names_stays_whole),
 	    cmocka_unit_test(no_value_is_left_whatever_it_contains_and_wherever_the_error_is_cut_off),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

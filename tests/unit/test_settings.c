@@ -31,7 +31,7 @@ TEST(options_differ_by_their_meaning_and_not_by_their_spelling)
 	    {"--expire_logs_days=3", "--expire_logs_days=10", "expire_logs_days: 3 on a, 10 on b"},
 	    {"--hashicorp-key-management-token=s3", "", "hashicorp_key_management_token: (hidden) on a, not set on b"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_(settings_clear) struct settings source = {0}, target = {0};
 		settings_add_options(&source, rows[i].source);
 		settings_add_options(&target, rows[i].target);
@@ -52,11 +52,11 @@ TEST(a_copied_line_keeps_a_bare_option_and_quotes_a_value)
 TEST(variables_of_a_role_a_machine_or_one_version_are_not_compared)
 {
 	static const char *const rows[][3] = {
-	    {"read_only", "OFF", "ON"},	     {"hostname", "a", "b"},
-	    {"gtid_executed", "x:1", "x:2"}, {"event_scheduler", "ON", "OFF"},
-	    {"time_zone", "+02:00", NULL},   {"optimizer_switch", "mrr=on,semijoin=on", "mrr=off,semijoin=on,new=on"}};
+	    {"read_only", "OFF", "ON"},	      {"hostname", "a", "b"},
+	    {"gtid_executed", "x:1", "x:2"},  {"event_scheduler", "ON", "OFF"},
+	    {"time_zone", "+02:00", nullptr}, {"optimizer_switch", "mrr=on,semijoin=on", "mrr=off,semijoin=on,new=on"}};
 	_cleanup_(settings_clear) struct settings source = {0}, target = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		settings_add_variable(&source, rows[i][0], rows[i][1]);
 		settings_add_variable(&target, rows[i][0], rows[i][2]);
 	}
@@ -106,7 +106,7 @@ TEST(time_zones_differ_by_their_effect_and_not_by_their_name)
 	     "system_time_zone: CST on a, CST on b (with other offsets from UTC on some days)",
 	     true},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_(settings_clear) struct settings source = in_zones(&rows[i].source), target = in_zones(&rows[i].target);
 		_cleanup_(differences_clear) struct differences found = settings_compare(&source, &target);
 		assert_differences(&source, &target, rows[i].wanted);
@@ -124,13 +124,13 @@ TEST(a_variable_with_an_effect_is_compared_though_its_name_looks_like_a_path_or_
 					      "slave_run_triggers_for_rbr"};
 	static const char *const ignored[] = {"version", "innodb_version", "have_openssl", "general_log_file", "slave_parallel_threads"};
 	_cleanup_(settings_clear) struct settings source = {0}, target = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(noticed) + ARRAY_LENGTH(ignored); i++) {
-		const char *name = i < ARRAY_LENGTH(noticed) ? noticed[i] : ignored[i - ARRAY_LENGTH(noticed)];
+	for (size_t i = 0; i < countof(noticed) + countof(ignored); i++) {
+		const char *name = i < countof(noticed) ? noticed[i] : ignored[i - countof(noticed)];
 		settings_add_variable(&source, name, "one");
 		settings_add_variable(&target, name, "other");
 	}
 	_cleanup_(differences_clear) struct differences found = settings_compare(&source, &target);
-	assert_int_equal(found.count, ARRAY_LENGTH(noticed));
+	assert_int_equal(found.count, countof(noticed));
 	for (size_t i = 0; i < found.count; i++)
 		assert_true(str_equal(found.items[i].source->name, noticed[i]) && difference_affects_clients(&found.items[i]));
 }
@@ -155,10 +155,10 @@ TEST(what_applications_notice_is_told_from_tuning)
 					      "sql_select_limit",   "max_join_size",	"innodb_lock_wait_timeout",
 					      "tx_read_only",	    "event_scheduler"};
 	static const char *const tuning[] = {"innodb_buffer_pool_size", "sort_buffer_size", "sql_log_off", "long_query_time"};
-	for (size_t i = 0; i < ARRAY_LENGTH(noticed); i++)
+	for (size_t i = 0; i < countof(noticed); i++)
 		if (!setting_affects_clients(noticed[i]))
 			fail_msg("%s", noticed[i]);
-	for (size_t i = 0; i < ARRAY_LENGTH(tuning); i++)
+	for (size_t i = 0; i < countof(tuning); i++)
 		assert_false(setting_affects_clients(tuning[i]));
 }
 
@@ -172,7 +172,7 @@ TEST(random_options_equal_themselves_and_differ_from_none)
 		_cleanup_(settings_clear) struct settings once = {0}, twice = {0}, none = {0};
 		_cleanup_strbuf_ struct strbuf text = {0};
 		for (int n = 1 + rand_r(&seed) % 16; n; n--)
-			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % countof(parts)]);
 		settings_add_options(&once, text.text);
 		settings_add_options(&twice, text.text);
 		settings_add_options(&twice, text.text);
@@ -197,5 +197,5 @@ int main(void)
 	    cmocka_unit_test(what_applications_notice_is_told_from_tuning),
 	    cmocka_unit_test(random_options_equal_themselves_and_differ_from_none),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

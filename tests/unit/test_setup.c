@@ -84,7 +84,7 @@ static void shown_in_the_guide(const char *commands)
 TEST(the_commands_are_those_of_the_guide)
 {
 	static const char *const names[] = {"tests/golden/setup/pcs.txt", "tests/golden/setup/crmsh.txt"};
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		struct setup setup = answered(NODES, IPMI, "10.0.0.50/24");
 		const struct setup_way way = {.crmsh = i, .cib = NO_CIB, .file = "systole.cib"};
 		_cleanup_free_ char *commands = commands_of(&setup, &way), *wanted = file_text(names[i]);
@@ -161,7 +161,7 @@ static const struct {
 
 TEST(bad_answers_are_refused_with_the_cause)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(wrong); i++) {
+	for (size_t i = 0; i < countof(wrong); i++) {
 		struct setup setup = answered(NODES, IPMI, "10.0.0.50/24");
 		struct error err = {0};
 		if (setup_take(&setup, wrong[i].question, wrong[i].text, &err) == 0)
@@ -187,14 +187,11 @@ TEST(an_address_needs_neither_prefix_nor_interface)
 	static const struct {
 		const char *typed, *ip, *prefix, *nic;
 	} rows[] = {
-	    {"10.0.0.50", "10.0.0.50", NULL, NULL},
-	    {"10.0.0.50/24", "10.0.0.50", "24", NULL},
-	    {" 10.0.0.50/24 eth1\n", "10.0.0.50", "24", "eth1"},
-	    {"fd00::50/64", "fd00::50", "64", NULL},
-	    {"fe80::50/64 eth1", "fe80::50", "64", "eth1"},
-	    {"none", NULL, NULL, NULL},
+	    {"10.0.0.50", "10.0.0.50", nullptr, nullptr},	 {"10.0.0.50/24", "10.0.0.50", "24", nullptr},
+	    {" 10.0.0.50/24 eth1\n", "10.0.0.50", "24", "eth1"}, {"fd00::50/64", "fd00::50", "64", nullptr},
+	    {"fe80::50/64 eth1", "fe80::50", "64", "eth1"},	 {"none", nullptr, nullptr, nullptr},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct setup setup = answered(NODES, IPMI, rows[i].typed);
 		if (!str_equal(setup.ip, rows[i].ip) || !str_equal(setup.prefix, rows[i].prefix) || !str_equal(setup.nic, rows[i].nic))
 			fail_msg("'%s' was read as %s / %s on %s", rows[i].typed, setup.ip, setup.prefix, setup.nic);
@@ -260,7 +257,7 @@ TEST(what_a_cluster_has_stays_as_it_is)
 TEST(a_resource_that_is_there_is_not_touched)
 {
 	static const char *const ids[] = {"db", "db-clone", "vip", "fence-node2"};
-	for (size_t i = 0; i < ARRAY_LENGTH(ids); i++) {
+	for (size_t i = 0; i < countof(ids); i++) {
 		_cleanup_free_ char *cib = str_printf("<cib><primitive id=\"%s\" class=\"ocf\"/></cib>", ids[i]),
 				    *wanted = str_printf("this cluster has a resource %s already, and nothing was changed", ids[i]),
 				    *said = pcs_of(NODES, IPMI, "10.0.0.50/24", cib);
@@ -277,7 +274,7 @@ TEST(the_history_of_a_deleted_resource_does_not_take_its_name)
 
 TEST(pcs_makes_a_cluster_where_there_is_none)
 {
-	_cleanup_free_ char *commands = pcs_of(NODES, IPMI, "none", NULL);
+	_cleanup_free_ char *commands = pcs_of(NODES, IPMI, "none", nullptr);
 	has(commands, "pcs host auth -u hacluster node1 node2 node3\n"
 		      "pcs cluster setup systole node1 node2 node3 totem token=1000 token_coefficient=0 --enable --start --wait=120\n"
 		      "crm_attribute --name transition-delay --update 250ms\n"
@@ -336,7 +333,7 @@ TEST(braces_are_read_as_a_shell_reads_them)
 	    {"ip=a{1..3} password=x{a}{ username=,}", "ip=a2 password='x{a}{' username=',}'"},
 	    {"ip=a ipport={623..625}", "ip=a ipport=624"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *typed = str_printf("fence_ipmilan %s", rows[i].typed),
 				    *commands = pcs_of(NODES, typed, "none", NO_CIB),
 				    *wanted = str_printf("fence-node2 fence_ipmilan %s ", rows[i].second);
@@ -354,7 +351,7 @@ TEST(random_braces_give_one_device_or_one_for_each_node_or_a_sentence)
 		struct error err = {0};
 		strbuf_add(&text, "fence_any a=");
 		for (int n = rand_r(&seed) % 12; n; n--)
-			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % countof(parts)]);
 		bool taken = setup_take(&setup, SETUP_FENCING, text.text, &err) == 0;
 		assert_true(taken ? setup.device_count == 1 || setup.device_count == 3 : *err.sentence != '\0');
 		dealt += taken && setup.device_count == 3;
@@ -378,7 +375,7 @@ TEST(only_a_new_cluster_gets_a_timing)
 
 TEST(a_watchdog_is_alone_or_behind_a_device)
 {
-	_cleanup_free_ char *alone = pcs_of(NODES, "watchdog", "none", NULL), *behind = pcs_of(NODES, IPMI " watchdog", "none", NULL);
+	_cleanup_free_ char *alone = pcs_of(NODES, "watchdog", "none", nullptr), *behind = pcs_of(NODES, IPMI " watchdog", "none", nullptr);
 	has(alone, "--enable\npcs stonith sbd enable");
 	has(alone, "stonith-watchdog-timeout=10");
 	lacks(alone, "stonith create");
@@ -394,12 +391,12 @@ TEST(a_way_to_fence_that_is_unsafe_here_is_refused)
 	} rows[] = {
 	    {NODES, "none", other, "has other resources"},
 	    {NODES, WITHOUT_FENCING, other, "stonith-enabled=false"},
-	    {"a b", "watchdog", NULL, "needs three votes"},
-	    {"a b", "fence_pve ip=10.0.0.9 watchdog", NULL, "needs three votes"},
+	    {"a b", "watchdog", nullptr, "needs three votes"},
+	    {"a b", "fence_pve ip=10.0.0.9 watchdog", nullptr, "needs three votes"},
 	    {NODES, "watchdog", "<nvpair name=\"have-watchdog\" value=\"false\"/>", "sbd does not run"},
 	    {NODES, "watchdog", "<nvpair name=\"have-watchdog\" value=\"true\"/>", "stonith-watchdog-timeout=10"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *said = pcs_of(rows[i].nodes, rows[i].fencing, "none", rows[i].cib);
 		has(said, rows[i].said);
 	}
@@ -409,11 +406,11 @@ TEST(further_networks_are_taken_as_people_type_them)
 {
 	static const char *const typed[] = {"10.0.1.11 10.0.1.12 10.0.1.13", " 10.0.1.11, 10.0.1.12;10.0.1.13\r\n", "10.0.1.{11..13}",
 					    "10.0.1.{11,12,13}"};
-	for (size_t i = 0; i < 2 * ARRAY_LENGTH(typed); i++) {
+	for (size_t i = 0; i < 2 * countof(typed); i++) {
 		struct setup setup = answered(NODES, "none", "none");
-		assert_int_equal(setup_take(&setup, SETUP_SECOND_LINK, typed[i / 2], NULL), 0);
-		assert_int_equal(setup_take(&setup, SETUP_REPLICATION, typed[i / 2], NULL), 0);
-		_cleanup_free_ char *commands = commands_of(&setup, &(struct setup_way){.cib = i % 2 ? NO_CIB : NULL, .file = "f"});
+		assert_int_equal(setup_take(&setup, SETUP_SECOND_LINK, typed[i / 2], nullptr), 0);
+		assert_int_equal(setup_take(&setup, SETUP_REPLICATION, typed[i / 2], nullptr), 0);
+		_cleanup_free_ char *commands = commands_of(&setup, &(struct setup_way){.cib = i % 2 ? NO_CIB : nullptr, .file = "f"});
 		has(commands, i % 2 ? "pcs cluster link add node1=10.0.1.11 node2=10.0.1.12 node3=10.0.1.13\n"
 				    : "setup systole node1 addr=node1 addr=10.0.1.11 node2 addr=node2 addr=10.0.1.12 node3 ");
 		has(commands, "value=\"node2\"/></rule><nvpair id=\"db-replication-node2-address\" name=\"replication_address\" "
@@ -431,8 +428,8 @@ TEST(a_node_of_corosync_is_found_by_its_name_or_first_address)
 		const char *node;
 		unsigned int link;
 		const char *address;
-	} rows[] = {{"a", 1, "10.0.1.1"}, {"b", 0, "10.0.0.2"}, {"b", 1, NULL}, {"b", 2, "fd00::2"}, {"c", 0, NULL}};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	} rows[] = {{"a", 1, "10.0.1.1"}, {"b", 0, "10.0.0.2"}, {"b", 1, nullptr}, {"b", 2, "fd00::2"}, {"c", 0, nullptr}};
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *found = corosync_link_address(text, rows[i].node, rows[i].link);
 		if (!str_equal(found, rows[i].address))
 			fail_msg("link %u of %s: %s", rows[i].link, rows[i].node, found);
@@ -449,7 +446,7 @@ TEST(random_addresses_give_a_plain_word_for_each_machine_or_a_sentence)
 		_cleanup_strbuf_ struct strbuf text = {0};
 		struct error err = {0};
 		for (int n = 1 + rand_r(&seed) % 6; n; n--)
-			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % countof(parts)]);
 		free(corosync_link_address(text.text, "a", 0));
 		assert_true(addresses_parse(text.text, 3, &addresses, &err) ? *err.sentence != '\0' : addresses.count == 3);
 		for (size_t i = 0; i < addresses.count; i++)
@@ -523,5 +520,5 @@ int main(void)
 	    cmocka_unit_test(random_addresses_give_a_plain_word_for_each_machine_or_a_sentence),
 	    cmocka_unit_test(a_witness_is_a_member_that_is_marked_before_the_database_exists),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -18,17 +18,17 @@ TEST(a_kill_is_told_as_clients_send_it)
 	    {" /* a */ # b\n-- c\n\tkill/**/7", KILL_PLAIN, "7"},
 	    {"KILL /*!50000 QUERY */ 7", KILL_PLAIN, "/*!50000 QUERY */ 7"},
 	    {"KILL USER softly", KILL_PLAIN, "USER softly"},
-	    {"KILL /*M!100000 SOFT */ 7", KILL_HARD, NULL},
-	    {"KILL hard 7", KILL_HARD, NULL},
-	    {"KILL SOFT 7; KILL 8", KILL_HARD, NULL},
-	    {"KILL soft QUERY 7", KILL_HARMLESS, NULL},
-	    {"killer: LOOP", KILL_HARMLESS, NULL},
-	    {"SELECT 'KILL 7'", KILL_HARMLESS, NULL},
-	    {"/* KILL 7", KILL_HARMLESS, NULL},
-	    {"", KILL_HARMLESS, NULL},
+	    {"KILL /*M!100000 SOFT */ 7", KILL_HARD, nullptr},
+	    {"KILL hard 7", KILL_HARD, nullptr},
+	    {"KILL SOFT 7; KILL 8", KILL_HARD, nullptr},
+	    {"KILL soft QUERY 7", KILL_HARMLESS, nullptr},
+	    {"killer: LOOP", KILL_HARMLESS, nullptr},
+	    {"SELECT 'KILL 7'", KILL_HARMLESS, nullptr},
+	    {"/* KILL 7", KILL_HARMLESS, nullptr},
+	    {"", KILL_HARMLESS, nullptr},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
-		const char *rest = NULL;
+	for (size_t i = 0; i < countof(cases); i++) {
+		const char *rest = nullptr;
 		assert_int_equal(kill_read(cases[i].text, strlen(cases[i].text), &rest), cases[i].kind);
 		if (cases[i].rest)
 			assert_string_equal(rest, cases[i].rest);
@@ -49,10 +49,10 @@ TEST(a_random_statement_is_read_within_its_bounds_and_rewritten_only_when_it_is_
 	static const char *const parts[] = {"KILL", "KILL ", "SOFT", "/*", "*/", "/*!", "/*M!", "-- ", "#", "\n", ";", "7", " ", "\xff"};
 	unsigned int seed = 1, plain = 0;
 	for (int i = 0; i < 100000; i++) {
-		_cleanup_free_ char *text = random_text(&seed, parts, ARRAY_LENGTH(parts));
+		_cleanup_free_ char *text = random_text(&seed, parts, countof(parts));
 		size_t length = strlen(text);
 		_cleanup_free_ char *bare = memcpy(mem_alloc(length), text, length);
-		const char *rest = NULL;
+		const char *rest = nullptr;
 		if (kill_read(bare, length, &rest) != KILL_PLAIN)
 			continue;
 		assert_true(rest >= bare + strlen("KILL") && rest <= bare + length && !strchr(text + (rest - bare), ';'));
@@ -93,9 +93,9 @@ TEST(a_history_is_rewritten_by_a_reset_or_a_dump_and_by_no_upkeep)
 TEST(grants_count_when_they_are_on_everything)
 {
 	const char *const wanted[] = {"CREATE USER u", "GRANT REPLICATION SLAVE, SELECT, RELOAD /*!80011 , X */ ON *.* TO u",
-				      "GRANT INSERT ON a.* TO u", NULL};
-	char *shown[] = {(char *)"GRANT REPLICATION SLAVE ADMIN,RELOAD ON *.* TO `u`@`%`", (char *)"GRANT SELECT ON `a`.* TO `u`@`%`", NULL,
-			 (char *)"GRANT ALL PRIVILEGES ON *.* TO `role`"};
+				      "GRANT INSERT ON a.* TO u", nullptr};
+	char *shown[] = {(char *)"GRANT REPLICATION SLAVE ADMIN,RELOAD ON *.* TO `u`@`%`", (char *)"GRANT SELECT ON `a`.* TO `u`@`%`",
+			 nullptr, (char *)"GRANT ALL PRIVILEGES ON *.* TO `role`"};
 	_cleanup_free_ char *missing = grants_missing(wanted, shown, 3);
 	assert_string_equal(missing, "REPLICATION SLAVE, SELECT");
 	assert_null(grants_missing(wanted, shown, 4));
@@ -106,8 +106,8 @@ TEST(a_random_grant_lacks_nothing_of_itself)
 	static const char *const parts[] = {"GRANT ", "GRANT", " ON *.* TO ", "SELECT", ",", " ", " /*", "\xff"};
 	unsigned int seed = 1;
 	for (int i = 0; i < 100000; i++) {
-		_cleanup_free_ char *text = random_text(&seed, parts, ARRAY_LENGTH(parts));
-		assert_null(grants_missing((const char *const[]){text, NULL}, &text, 1));
+		_cleanup_free_ char *text = random_text(&seed, parts, countof(parts));
+		assert_null(grants_missing((const char *const[]){text, nullptr}, &text, 1));
 	}
 }
 
@@ -120,5 +120,5 @@ int main(void)
 	    cmocka_unit_test(grants_count_when_they_are_on_everything),
 	    cmocka_unit_test(a_random_grant_lacks_nothing_of_itself),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -33,7 +33,7 @@ static void show(uint64_t seed, int voters, enum durability durability, const ch
 	world.trace = stdout;
 	printf("# %llu %d %s%s%s\n", (unsigned long long)seed, voters, durabilities[durability], also ? " " : "", also ? also : "");
 	simulate(seed, voters, durability, also);
-	world.trace = NULL;
+	world.trace = nullptr;
 	fflush(stdout);
 }
 
@@ -55,9 +55,9 @@ static void laws_hold(int voters, uint64_t seeds, const char *also)
 
 TEST(by_default_a_write_is_on_two_of_three_nodes_and_a_pair_goes_on)
 {
-	laws_hold_with(DURABILITY_UNSET, 3, 500, NULL);
+	laws_hold_with(DURABILITY_UNSET, 3, 500, nullptr);
 	laws_hold_with(DURABILITY_UNSET, 5, 100, "mariadb");
-	laws_hold_with(DURABILITY_UNSET, 2, 200, NULL);
+	laws_hold_with(DURABILITY_UNSET, 2, 200, nullptr);
 	laws_hold_with(DURABILITY_UNSET, 3, 200, "witness");
 	laws_hold_with(DURABILITY_UNSET, 4, 200, "leaves resize");
 }
@@ -81,17 +81,17 @@ TEST(by_itself_a_copy_ends_that_waits_for_commits_that_wait_for_it)
 
 TEST(two_voters_lose_nothing_acknowledged_and_go_on)
 {
-	laws_hold(2, 1000, NULL);
+	laws_hold(2, 1000, nullptr);
 }
 
 TEST(three_voters_lose_nothing_acknowledged_and_go_on)
 {
-	laws_hold(3, 1000, NULL);
+	laws_hold(3, 1000, nullptr);
 }
 
 TEST(five_voters_lose_nothing_acknowledged_and_go_on)
 {
-	laws_hold(5, 400, NULL);
+	laws_hold(5, 400, nullptr);
 }
 
 /* Kinds of faults: what people do, disks that are gone, servers that cannot be asked. */
@@ -199,9 +199,9 @@ TEST(seeds_that_have_broken_a_law_before_keep_them)
 		enum durability durability;
 		const char *also;
 	} once[] = {
-	    {13836889, 2, DURABILITY_ADAPTIVE, NULL},
-	    {13810463, 3, DURABILITY_ADAPTIVE, NULL},
-	    {13853793, 4, DURABILITY_ADAPTIVE, NULL},
+	    {13836889, 2, DURABILITY_ADAPTIVE, nullptr},
+	    {13810463, 3, DURABILITY_ADAPTIVE, nullptr},
+	    {13853793, 4, DURABILITY_ADAPTIVE, nullptr},
 	    {20, 5, DURABILITY_MAJORITY, "ban"},
 	    {286, 2, DURABILITY_MAJORITY, "resize"},
 	    {29, 3, DURABILITY_MAJORITY, "mount"},
@@ -211,7 +211,7 @@ TEST(seeds_that_have_broken_a_law_before_keep_them)
 	    {309843, 4, DURABILITY_MAJORITY, MOST},
 	    {275, 2, DURABILITY_ADAPTIVE, "resize leave ban"},
 	    {10017662, 2, DURABILITY_ADAPTIVE, "all"},
-	    {21101510, 4, DURABILITY_ASYNC, NULL},
+	    {21101510, 4, DURABILITY_ASYNC, nullptr},
 	    {25023617, 3, DURABILITY_MAJORITY, "all"},
 	    {25138760, 3, DURABILITY_ADAPTIVE, "all"},
 	    {22079968, 3, DURABILITY_ADAPTIVE, "all"},
@@ -227,8 +227,8 @@ TEST(seeds_that_have_broken_a_law_before_keep_them)
 	    {70241612, 2, DURABILITY_MAJORITY, "all"},
 	    {96080374, 4, DURABILITY_ASYNC, "all"},
 	    {101003281, 2, DURABILITY_ADAPTIVE, "all"},
-	    {110050881, 4, DURABILITY_ASYNC, NULL},
-	    {1417204129, 5, DURABILITY_ADAPTIVE, NULL},
+	    {110050881, 4, DURABILITY_ASYNC, nullptr},
+	    {1417204129, 5, DURABILITY_ADAPTIVE, nullptr},
 	    {46370041, 3, DURABILITY_ADAPTIVE, "all"},
 	    {99128, 3, DURABILITY_ADAPTIVE, "witness"},
 	    {42, 3, DURABILITY_MAJORITY, "power"},			 /* an empty last primary was awaited, although it was there */
@@ -236,7 +236,7 @@ TEST(seeds_that_have_broken_a_law_before_keep_them)
 	    {65, 3, DURABILITY_MAJORITY, "mariadb rejoin away witness"}, /* a promotion's own record began the wait anew */
 	    {79, 2, DURABILITY_MAJORITY, "power mariadb"},		 /* the last primary tried to fetch a write by hand */
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(once); i++)
+	for (size_t i = 0; i < countof(once); i++)
 		if (!simulate(once[i].seed, once[i].voters, once[i].durability, once[i].also))
 			fail_msg("%s. Again: test_simulation %d %d %s %s", world.violation, (int)once[i].seed, once[i].voters,
 				 durabilities[once[i].durability], once[i].also ? once[i].also : "");
@@ -360,21 +360,18 @@ static void a_marker_needs_no_replica(enum kind kind, struct facts *facts)
 		facts->marked = TRI_YES;
 }
 
-static void alone_is_always_asked_for(enum kind kind, struct facts *facts)
+static void alone_is_always_asked_for(enum kind, struct facts *facts)
 {
-	(void)kind;
 	facts->alone_asked = TRI_YES;
 }
 
-static void a_waiver_never_ends(enum kind kind, struct facts *facts)
+static void a_waiver_never_ends(enum kind, struct facts *facts)
 {
-	(void)kind;
 	facts->record.waiver = WAIVER_FIRST_COPY;
 }
 
-static void no_copy_is_held_up(enum kind kind, struct facts *facts)
+static void no_copy_is_held_up(enum kind, struct facts *facts)
 {
-	(void)kind;
 	facts->copy_held_up = TRI_NO;
 }
 
@@ -388,11 +385,11 @@ static const struct {
 } broken[] = {
     {"of two, who elects while the other is gone leaves out the epochs that that one may have had", the_other_is_there, 2,
      DURABILITY_ADAPTIVE, "ban", 1800},
-    {"a candidate fetches what others have reported", nobody_holds_more, 3, DURABILITY_ADAPTIVE, NULL, 1},
-    {"who reports has stopped receiving", the_receiver_is_stopped, 3, DURABILITY_ADAPTIVE, NULL, 1},
-    {"what was received counts, and is applied before another source is set", all_is_applied, 3, DURABILITY_ADAPTIVE, NULL, 1},
-    {"a majority has stored the record before a primary goes on alone", all_have_stored_the_record, 2, DURABILITY_ADAPTIVE, NULL, 1},
-    {"who took writes alone is the only one that may be promoted", nobody_was_alone, 3, DURABILITY_ADAPTIVE, NULL, 1},
+    {"a candidate fetches what others have reported", nobody_holds_more, 3, DURABILITY_ADAPTIVE, nullptr, 1},
+    {"who reports has stopped receiving", the_receiver_is_stopped, 3, DURABILITY_ADAPTIVE, nullptr, 1},
+    {"what was received counts, and is applied before another source is set", all_is_applied, 3, DURABILITY_ADAPTIVE, nullptr, 1},
+    {"a majority has stored the record before a primary goes on alone", all_have_stored_the_record, 2, DURABILITY_ADAPTIVE, nullptr, 1},
+    {"who took writes alone is the only one that may be promoted", nobody_was_alone, 3, DURABILITY_ADAPTIVE, nullptr, 1},
     {"two nodes at least vote", everybody_named_is_a_leaf, 2, DURABILITY_ADAPTIVE, "leaves", 1},
     {"whoever has diverged is not counted for one that has everything", nobody_has_diverged, 3, DURABILITY_MAJORITY, "optimise", 2400},
     {"semi-sync that was switched off is switched on again", semisync_is_on, 3, DURABILITY_MAJORITY, "semisync", 400},
@@ -405,29 +402,27 @@ static const struct {
      17300},
     {"a candidate heeds the witness's record", the_witness_hears_nothing, 3, DURABILITY_ADAPTIVE, "witness", 1400},
     {"a marker without semi-sync proves nothing", a_marker_needs_no_replica, 3, DURABILITY_ADAPTIVE, "witness", 1},
-    {"only a person lets one of three run alone", alone_is_always_asked_for, 3, DURABILITY_UNSET, NULL, 1},
-    {"a waiver ends when a replica has caught up", a_waiver_never_ends, 3, DURABILITY_UNSET, NULL, 1},
+    {"only a person lets one of three run alone", alone_is_always_asked_for, 3, DURABILITY_UNSET, nullptr, 1},
+    {"a waiver ends when a replica has caught up", a_waiver_never_ends, 3, DURABILITY_UNSET, nullptr, 1},
     {"commits that hold up a copy are ended", no_copy_is_held_up, 3, DURABILITY_UNSET, "copy-waits", 1},
 };
 
 TEST(without_any_one_of_these_rules_a_law_is_broken)
 {
 	const uint64_t seeds = 20000;
-	for (size_t i = 0; i < ARRAY_LENGTH(broken); i++) {
+	for (size_t i = 0; i < countof(broken); i++) {
 		world.lie = broken[i].lie;
 		uint64_t last = broken[i].first + seeds,
 			 seed = search(broken[i].first, last, broken[i].voters, broken[i].durability, broken[i].also);
-		world.lie = NULL;
+		world.lie = nullptr;
 		if (seed > last)
 			fail_msg("nothing happens without this rule: %s", broken[i].rule);
 		printf("# without \"%s\": seed %d: %s\n", broken[i].rule, (int)seed, world.violation);
 	}
 }
 
-static void nobody_has_forgotten(enum kind kind, struct facts *facts)
+static void nobody_has_forgotten(enum kind, struct facts *)
 {
-	(void)kind;
-	(void)facts;
 	world.notes_no_amnesia = true;
 }
 
@@ -439,11 +434,10 @@ static void truncation_is_harmless(enum kind kind, struct facts *facts)
 		facts->tail = TAIL_OTHER;
 }
 
-static void a_position_is_a_history(enum kind kind, struct facts *facts)
+static void a_position_is_a_history(enum kind, struct facts *facts)
 {
-	(void)kind;
 	world.reuses_gtids = true;
-	facts->mismatch = NULL;
+	facts->mismatch = nullptr;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		facts->peers[i].unproved_epoch = 0;
 }
@@ -457,31 +451,23 @@ static void another_was_the_primary(enum kind kind, struct facts *facts)
 	}
 }
 
-static void replicas_still_follow(enum kind kind, struct facts *facts)
+static void replicas_still_follow(enum kind, struct facts *)
 {
-	(void)kind;
-	(void)facts;
 	world.seems_followed = true;
 }
 
-static void only_a_boot_forgets(enum kind kind, struct facts *facts)
+static void only_a_boot_forgets(enum kind, struct facts *)
 {
-	(void)kind;
-	(void)facts;
 	world.only_boots_count = true;
 }
 
-static void acknowledgements_pass(enum kind kind, struct facts *facts)
+static void acknowledgements_pass(enum kind, struct facts *)
 {
-	(void)kind;
-	(void)facts;
 	world.holds_nothing = true;
 }
 
-static void no_election_waits(enum kind kind, struct facts *facts)
+static void no_election_waits(enum kind, struct facts *)
 {
-	(void)kind;
-	(void)facts;
 	world.gives_up_itself = true;
 }
 
@@ -491,7 +477,7 @@ static void lie_is_found(void (*lie)(enum kind kind, struct facts *facts), const
 	for (uint64_t seed = first; seed < first + 2000; seed++) {
 		world.lie = lie;
 		simulate(seed, 3, DURABILITY_MAJORITY, also);
-		world.lie = NULL;
+		world.lie = nullptr;
 		if (!strstr(world.violation, violation))
 			continue;
 		printf("# \"%s\": seed %d: %s\n", also, (int)seed, world.violation);
@@ -519,11 +505,10 @@ TEST(without_evidence_of_disks_or_the_wait_for_a_person_writes_are_lost)
 	lie_is_found(no_election_waits, "power late", 1, "has given up writes by itself");
 }
 
-static void nothing_was_found_before(enum kind kind, struct facts *facts)
+static void nothing_was_found_before(enum kind, struct facts *facts)
 {
-	(void)kind;
 	facts->divergence_noted = TRI_NO;
-	facts->divergence = NULL;
+	facts->divergence = nullptr;
 }
 
 /* The resource is unmanaged, nodes are probed, and the primary refuses logins. Every other run has provision=manual. */
@@ -582,9 +567,8 @@ TEST(what_systole_allows_can_be_done_and_no_screen_contradicts_itself)
 	answers.boast = false;
 }
 
-static void no_result_is_a_fact(enum kind kind, struct facts *facts)
+static void no_result_is_a_fact(enum kind, struct facts *facts)
 {
-	(void)kind;
 	facts->differs = TRI_NO;
 }
 
@@ -610,7 +594,7 @@ static void dispute_is_lost(const char *also, const char *words)
 	uint64_t seed = 1;
 	while (seed <= 3000 && (simulate(seed, 3, DURABILITY_UNSET, also) || !strstr(world.violation, words)))
 		seed++;
-	world.lie = NULL;
+	world.lie = nullptr;
 	dispute_rules = (struct dispute_rules){0};
 	if (seed > 3000)
 		fail_msg("in no run: %s", words);
@@ -628,9 +612,8 @@ TEST(without_any_one_rule_for_disputes_a_node_loses_its_rows_or_its_bar)
 	dispute_is_lost("disputes optimise mariadb", "is rebuilt unasked");
 }
 
-static void no_node_rejoins(enum kind kind, struct facts *facts)
+static void no_node_rejoins(enum kind, struct facts *facts)
 {
-	(void)kind;
 	facts->rejoining = TRI_NO;
 }
 
@@ -643,7 +626,7 @@ TEST(a_hiccup_changes_nothing_because_nodes_wait_for_each_other)
 			fail_msg("seed %d: %s", (int)seed, world.violation);
 		world.lie = no_node_rejoins;
 		costly += !simulate_hiccup(seed, voters);
-		world.lie = NULL;
+		world.lie = nullptr;
 	}
 	assert_true(costly > 0);
 }
@@ -657,9 +640,9 @@ static bool sites_keep_laws(enum site_story story, uint64_t seeds, bool shows)
 		enum gtid_flavour flavour = seed / 2 % 2 ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
 		if (simulate_sites(seed, durability, flavour, story))
 			continue;
-		world.trace = shows ? stdout : NULL;
+		world.trace = shows ? stdout : nullptr;
 		simulate_sites(seed, durability, flavour, story);
-		world.trace = NULL;
+		world.trace = nullptr;
 		printf("# seed %d: %s\n", (int)seed, world.violation);
 		return false;
 	}
@@ -694,9 +677,9 @@ static bool forced_keeps_laws(uint64_t seeds, bool shows)
 		int count = 2 + (int)(seed / 4 % 4);
 		if (simulate_forced(seed, count, durability, flavour))
 			continue;
-		world.trace = shows ? stdout : NULL;
+		world.trace = shows ? stdout : nullptr;
 		simulate_forced(seed, count, durability, flavour);
-		world.trace = NULL;
+		world.trace = nullptr;
 		printf("# seed %d: %s\n", (int)seed, world.violation);
 		return false;
 	}
@@ -748,5 +731,5 @@ int main(int argc, char **argv)
 	};
 	if (argc == 2)
 		cmocka_set_test_filter(argv[1]);
-	return argc >= 4 ? by_hand(argv[1], argv[2], argv[3], argv[4]) : cmocka_run_group_tests(tests, NULL, NULL);
+	return argc >= 4 ? by_hand(argv[1], argv[2], argv[3], argv[4]) : cmocka_run_group_tests(tests, nullptr, nullptr);
 }

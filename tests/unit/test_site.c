@@ -62,7 +62,7 @@ TEST(of_two_sites_only_the_one_that_was_taken_over_yields_however_many_elections
 TEST(no_ticket_is_revoked_on_a_guess_or_for_another_database_or_at_a_standby)
 {
 	struct facts cases[9];
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++)
+	for (size_t i = 0; i < countof(cases); i++)
 		cases[i] = facts_at(5, 5, TERM + 1);
 	cases[0].site.asked = TRI_NO;
 	cases[1].site.data_epoch_known = TRI_UNKNOWN;
@@ -73,7 +73,7 @@ TEST(no_ticket_is_revoked_on_a_guess_or_for_another_database_or_at_a_standby)
 	cases[6].filling = TRI_YES;
 	cases[7].site.data_epoch = 28; /* a released agent has counted on within the term */
 	cases[8].promised = 2 * TERM + 1;
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++)
+	for (size_t i = 0; i < countof(cases); i++)
 		if (site_has_taken_over(&cases[i]))
 			fail_msg("case %zu", i);
 }
@@ -87,7 +87,7 @@ TEST(a_site_confirms_that_it_is_the_standby_only_if_it_knows_and_has_nothing_of_
 		struct facts facts;
 		struct peer_facts peer, own, other;
 	} cases[15] = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		cases[i].facts = (struct facts){
 		    .promised = TERM + 1, .record.epoch = 5, .peers_known = TRI_YES, .peers = &cases[i].peer, .peer_count = 1};
 		cases[i].peer = (struct peer_facts){.role = ROLE_REPLICA, .data = TRI_YES};
@@ -101,7 +101,7 @@ TEST(a_site_confirms_that_it_is_the_standby_only_if_it_knows_and_has_nothing_of_
 	cases[4].peer.promised = 2 * TERM + 1;
 	cases[5].facts.promised = 2 * TERM + 1;
 	cases[6].own.position = more;
-	cases[7].other.position = NULL;
+	cases[7].other.position = nullptr;
 	cases[8].other.data_identity.database = 8;
 	cases[9].own.data_epoch = TERM + 2;
 	cases[10].peer.data = TRI_NO;
@@ -109,7 +109,7 @@ TEST(a_site_confirms_that_it_is_the_standby_only_if_it_knows_and_has_nothing_of_
 	cases[12].facts.peers_known = TRI_UNKNOWN;
 	cases[13].peer.report_epoch = 2 * TERM + 1;
 	cases[14].facts.server = (struct server_facts){.has_source = TRI_YES, .executed = less, .received = more};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++)
+	for (size_t i = 0; i < countof(cases); i++)
 		if (site_is_standby_of(&config, &cases[i].facts, &cases[i].own, &cases[i].other) != (i < 2))
 			fail_msg("case %zu", i);
 }
@@ -147,7 +147,7 @@ static struct overview site_of(const char *constraint, const char *ticket, const
 			    "<nvpair name='db-state' value='%s'/></instance_attributes></transient_attributes></node_state>",
 			    node, node == 1 ? first : others);
 	strbuf_add(&cib, "</status></cib>");
-	assert_int_equal(overview_read(cib.text, &overview, NULL), 0);
+	assert_int_equal(overview_read(cib.text, &overview, nullptr), 0);
 	overview_states_parse(&overview);
 	for (size_t i = 0; i < 3; i++) {
 		overview.databases->nodes[i].published.role = ROLE_REPLICA;
@@ -271,11 +271,11 @@ TEST(the_branches_of_a_fork_are_counted_from_the_last_transaction_of_both)
 		    {"0-2-50", "0-1-10", 50},
 		    {PRODUCTION, "0-1-10", 40},
 		    {"0-1-10", PRODUCTION, 0}};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_gtid_ struct gtid_set *a = gtid_set_parse(GTID_FLAVOUR_MARIADB, rows[i].a),
 					       *b = gtid_set_parse(GTID_FLAVOUR_MARIADB, rows[i].b);
 		assert_int_equal(gtid_set_branch_count(a, b), rows[i].count);
-		assert_int_equal(gtid_set_branch_count(a, NULL), UINT64_MAX);
+		assert_int_equal(gtid_set_branch_count(a, nullptr), UINT64_MAX);
 	}
 }
 
@@ -308,7 +308,7 @@ TEST(a_node_that_has_followed_the_other_site_is_no_part_of_a_diverged_sites_hist
 TEST(a_site_that_lacks_writes_of_the_other_says_how_many_and_does_not_offer_to_become_active)
 {
 	static const char *const states[] = {"replica", "not connected"};
-	for (size_t i = 0; i < ARRAY_LENGTH(states); i++) {
+	for (size_t i = 0; i < countof(states); i++) {
 		_cleanup_(overview_clear) struct overview site = site_at(states[i], REHEARSAL, false);
 		site.databases->site.error = str_dup("no route to host");
 		site.databases->site.held = gtid_set_parse(GTID_FLAVOUR_MARIADB, PRODUCTION);
@@ -338,8 +338,8 @@ TEST(a_site_is_not_taken_back_while_a_voter_has_the_history_of_the_other_site)
 	_cleanup_gtid_ struct gtid_set *other = gtid_set_parse(GTID_FLAVOUR_MARIADB, REHEARSAL);
 	struct node_view *third = &site.databases->nodes[2];
 	assert_null(why_not_own_history(site.databases, other));
-	static const char *const positions[] = {REHEARSAL, "0-1-9", "", NULL};
-	for (size_t i = 0; i < ARRAY_LENGTH(positions); i++) {
+	static const char *const positions[] = {REHEARSAL, "0-1-9", "", nullptr};
+	for (size_t i = 0; i < countof(positions); i++) {
 		gtid_set_free(third->published.position);
 		third->published.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, positions[i]);
 		_cleanup_free_ char *why = why_not_own_history(site.databases, other);
@@ -388,13 +388,13 @@ TEST(an_address_is_taken_as_people_type_it_or_refused)
 	static const char *const bad[] = {"",	 "10.1.0", "10.1.0.256", "10.1.0.51/", "10.1.0.51/33", "10.1.0.51:3306",
 					  "a b", "a/24",   "a'b",	 "-x"};
 	struct job job = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(good); i++) {
+	for (size_t i = 0; i < countof(good); i++) {
 		_cleanup_(site_address_clear) struct site_address address = {0};
 		assert_int_equal(site_address_parse(&job, "--address", good[i][0], &address), 0);
 		_cleanup_free_ char *text = site_address_format(address.host, 3306);
 		assert_string_equal(text, good[i][1]);
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(bad); i++)
+	for (size_t i = 0; i < countof(bad); i++)
 		if (site_address_parse(&job, "--address", bad[i], &(struct site_address){0}) == 0)
 			fail_msg("'%s' was taken", bad[i]);
 }
@@ -407,7 +407,7 @@ TEST(random_text_gives_no_address_that_needs_quoting_and_no_description_with_con
 	for (int round = 0; round < 20000; round++) {
 		_cleanup_strbuf_ struct strbuf text = {0};
 		for (int n = 1 + rand_r(&seed) % 7; n; n--)
-			strbuf_add(&text, pieces[(size_t)rand_r(&seed) % ARRAY_LENGTH(pieces)]);
+			strbuf_add(&text, pieces[(size_t)rand_r(&seed) % countof(pieces)]);
 		_cleanup_(site_description_clear) struct site_description site = site_description_parse(text.text);
 		_cleanup_(site_address_clear) struct site_address address = {0};
 		assert_true(!site.primary || !strpbrk(site.primary, "\033\r\n\xff"));
@@ -426,8 +426,8 @@ TEST(a_grant_holds_for_one_term_and_a_new_grant_for_any)
 	assert_false(site_grant_is_void(TERM + 1, TERM + 9));
 	assert_false(site_grant_is_void(site_grant_parse("5:1700", "1800"), 2 * TERM + 1));
 	assert_false(site_grant_is_void(site_grant_parse("5:1700", "170"), 2 * TERM + 1)); /* the clock was set back */
-	assert_false(site_grant_is_void(site_grant_parse(NULL, "1700"), TERM + 1));
-	assert_int_equal(site_grant_parse("5:", NULL), 0);
+	assert_false(site_grant_is_void(site_grant_parse(nullptr, "1700"), TERM + 1));
+	assert_int_equal(site_grant_parse("5:", nullptr), 0);
 	assert_int_equal(site_grant_parse("5", ""), 0);
 }
 
@@ -438,10 +438,10 @@ TEST(the_other_sites_list_loses_only_the_node_that_has_left)
 	    {"node1 node2 node3", "node1 node2 node4", "node3 node3 ", "node1 node2 node4"},
 	    {"192.0.2.1 node1 node3 10.0.1.3", "node1 node4 10.0.1.4", "node3 10.0.0.3 10.0.1.3", "192.0.2.1 node1 node4 10.0.1.4"},
 	    {"node1 node3 10.0.1.3", "node1 node4 10.0.1.3", "node3 10.0.1.3", "node1 10.0.1.3 node4"},
-	    {"node1 \"/><x", "node1 node4", NULL, "node1 node4"},
-	    {NULL, "node1", NULL, "node1"},
+	    {"node1 \"/><x", "node1 node4", nullptr, "node1 node4"},
+	    {nullptr, "node1", nullptr, "node1"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		_cleanup_free_ char *list = node_list_merge(rows[i][0], rows[i][1], rows[i][2]);
 		assert_string_equal(list, rows[i][3]);
 	}
@@ -473,5 +473,5 @@ int main(void)
 	    cmocka_unit_test(a_grant_holds_for_one_term_and_a_new_grant_for_any),
 	    cmocka_unit_test(the_other_sites_list_loses_only_the_node_that_has_left),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -21,15 +21,14 @@
 static char path[64];
 
 /* In place of the one that loads what is installed. */
-const struct sql_module *sql_module_load(struct error *err)
+const struct sql_module *sql_module_load(struct error *)
 {
-	(void)err;
 	return &systole_sql_module;
 }
 
 static enum sql_outcome open_within(const struct sql_target *target, uint64_t ms, struct error *err)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	uint64_t start = clock_now_ms();
 	enum sql_outcome outcome = sql_open(target, start + ms, &sql, err);
 
@@ -62,13 +61,12 @@ static int listen_tcp(unsigned int *port)
 	return fd;
 }
 
-static void nothing_listening_is_unreachable(void **state)
+static void nothing_listening_is_unreachable(void **)
 {
 	struct sql_target unix_socket = {.socket = path, .user = "mon"}, tcp = {.host = "127.0.0.1", .user = "mon"};
 	struct error err = {0};
 	int fd;
 
-	(void)state;
 	assert_int_equal(open_within(&unix_socket, 2000, &err), SQL_UNREACHABLE);
 	assert_non_null(strstr(err.sentence, path));
 	fd = listen_unix();
@@ -82,13 +80,12 @@ static void nothing_listening_is_unreachable(void **state)
 	assert_non_null(strstr(err.sentence, "127.0.0.1:"));
 }
 
-static void a_server_that_never_answers_is_unknown_at_the_deadline(void **state)
+static void a_server_that_never_answers_is_unknown_at_the_deadline(void **)
 {
 	struct sql_target unix_socket = {.socket = path, .user = "mon"}, tcp = {.host = "127.0.0.1", .user = "mon", .password = "p"};
 	struct error err = {0};
 	int unix_fd = listen_unix(), tcp_fd = listen_tcp(&tcp.port);
 
-	(void)state;
 	for (uint64_t ms = 0; ms <= 300; ms += 150) {
 		uint64_t start = clock_now_ms();
 
@@ -102,27 +99,26 @@ static void a_server_that_never_answers_is_unknown_at_the_deadline(void **state)
 	unlink(path);
 }
 
-static void something_else_that_listens_is_unknown(void **state)
+static void something_else_that_listens_is_unknown(void **)
 {
 	struct sql_target target = {.socket = path, .user = "mon"};
 	struct error err = {0};
 	int fd = listen_unix(), peer;
 	pid_t pid = fork();
 
-	(void)state;
 	if (pid == 0) {
-		peer = accept(fd, NULL, NULL);
+		peer = accept(fd, nullptr, nullptr);
 		if (write(peer, "HTTP/1.1 400 Bad Request\r\n\r\n", 28) != 28)
 			_exit(1);
 		_exit(0);
 	}
 	assert_int_equal(open_within(&target, 1000, &err), SQL_UNKNOWN);
-	waitpid(pid, NULL, 0);
+	waitpid(pid, nullptr, 0);
 	close(fd);
 	unlink(path);
 }
 
-static void a_full_server_is_busy_and_a_wrong_password_is_denied(void **state)
+static void a_full_server_is_busy_and_a_wrong_password_is_denied(void **)
 {
 	static const struct {
 		unsigned int number;
@@ -146,26 +142,23 @@ static void a_full_server_is_busy_and_a_wrong_password_is_denied(void **state)
 	    {1053, SQL_REFUSED, "Server shutdown in progress"},
 	};
 
-	(void)state;
-	for (size_t i = 0; i < ARRAY_LENGTH(ROWS); i++)
+	for (size_t i = 0; i < countof(ROWS); i++)
 		if (sql_outcome_of_connect(ROWS[i].number, ROWS[i].message) != ROWS[i].outcome)
 			fail_msg("%u %s", ROWS[i].number, ROWS[i].message);
 }
 
-static void a_lost_connection_is_no_refusal(void **state)
+static void a_lost_connection_is_no_refusal(void **)
 {
 	static const unsigned int LOST[] = {0, 1053, 1927, 2006, 2013, 2027, 3169, 4031}, REFUSED[] = {1064, 1205, 1290, 1317, 3024, 4166};
 
-	(void)state;
-	for (size_t i = 0; i < ARRAY_LENGTH(LOST); i++)
+	for (size_t i = 0; i < countof(LOST); i++)
 		assert_int_equal(sql_outcome_of_statement(LOST[i]), SQL_UNKNOWN);
-	for (size_t i = 0; i < ARRAY_LENGTH(REFUSED); i++)
+	for (size_t i = 0; i < countof(REFUSED); i++)
 		assert_int_equal(sql_outcome_of_statement(REFUSED[i]), SQL_REFUSED);
 }
 
-static void a_syntax_error_does_not_show_the_statement(void **state)
+static void a_syntax_error_does_not_show_the_statement(void **)
 {
-	(void)state;
 	_cleanup_free_ char *syntax = sql_message_shown(1064, "near 'IDENTIFIED BY 'secret''"), *plain = sql_message_shown(1290, "read only"),
 			    *row = sql_message_shown(1062, "Duplicate entry 'ann' for key 'PRIMARY'"), *signal = sql_message_shown(1644, "ann");
 	assert_null(strstr(syntax, "secret"));
@@ -174,14 +167,13 @@ static void a_syntax_error_does_not_show_the_statement(void **state)
 	assert_null(strstr(signal, "ann"));
 }
 
-static void values_are_found_by_their_column_s_name(void **state)
+static void values_are_found_by_their_column_s_name(void **)
 {
-	char ten[] = "10", *row[] = {ten, NULL};
+	char ten[] = "10", *row[] = {ten, nullptr};
 	unsigned long lengths[] = {2, 0};
 	struct sql_rows rows = {.columns = 2};
 	size_t size = 0;
 
-	(void)state;
 	rows.names = mem_alloc(2 * sizeof(*rows.names));
 	rows.names[0] = str_dup("Source_Port");
 	rows.names[1] = str_dup("Last_Error");
@@ -198,12 +190,11 @@ static void values_are_found_by_their_column_s_name(void **state)
 	assert_null(sql_value(&rows, 0, "Source_Port"));
 }
 
-static void an_address_is_its_own_answer(void **state)
+static void an_address_is_its_own_answer(void **)
 {
 	struct resolved found[RESOLVE_ADDRESSES_MAX];
 	struct error err = {0};
 
-	(void)state;
 	assert_int_equal(resolve_host("192.0.2.1", 0, found, &err), 1);
 	assert_string_equal(found[0].text, "192.0.2.1");
 	assert_int_equal(resolve_host("2001:db8::1", 0, found, &err), 1);
@@ -226,5 +217,5 @@ int main(void)
 	};
 
 	snprintf(path, sizeof(path), "/tmp/systole-sql.%ld", (long)getpid());
-	return cmocka_run_group_tests_name("sql", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("sql", tests, nullptr, nullptr);
 }

@@ -31,9 +31,8 @@ struct request {
 };
 
 /* Returns the module that is linked in, in place of the installed one. */
-const struct sql_module *sql_module_load(struct error *err)
+const struct sql_module *sql_module_load(struct error *)
 {
-	(void)err;
 	return &systole_sql_module;
 }
 
@@ -65,7 +64,7 @@ static enum heard packet_hear(int fd)
 static enum heard stand_in_run(int fd, const struct request *request)
 {
 	static const char greeting[] = "\n8.0.33\0\1\0\0\0abcdefgh\0\1\202!\2\0\10\0\25\0\0\0\0\0\0\0\0\0\0ijklmnopqrst";
-	packet_send(fd, 0, greeting, sizeof(greeting), request->greets_with, NULL);
+	packet_send(fd, 0, greeting, sizeof(greeting), request->greets_with, nullptr);
 	enum heard heard = packet_hear(fd);
 	if (heard != HEARD_OTHER || !request->switches_to)
 		return heard;
@@ -73,7 +72,7 @@ static enum heard stand_in_run(int fd, const struct request *request)
 	heard = packet_hear(fd);
 	if (heard != HEARD_OTHER || !request->wants_full)
 		return heard;
-	packet_send(fd, 4, "\1\4", 2, NULL, NULL);
+	packet_send(fd, 4, "\1\4", 2, nullptr, nullptr);
 	return packet_hear(fd);
 }
 
@@ -82,7 +81,7 @@ static enum heard login_try(struct request request, bool refuses_sha2, struct er
 {
 	struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	socklen_t size = sizeof(address);
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	int status = 0, listener = socket(AF_INET, SOCK_STREAM, 0);
 	assert_int_equal(bind(listener, (struct sockaddr *)&address, size), 0);
 	assert_int_equal(listen(listener, 1), 0);
@@ -90,7 +89,7 @@ static enum heard login_try(struct request request, bool refuses_sha2, struct er
 	pid_t pid = fork();
 	assert_true(pid >= 0);
 	if (pid == 0)
-		_exit((int)stand_in_run(accept(listener, NULL, NULL), &request));
+		_exit((int)stand_in_run(accept(listener, nullptr, nullptr), &request));
 	close(listener);
 	const struct sql_target target = {
 	    .host = "127.0.0.1", .port = ntohs(address.sin_port), .user = "repl", .password = PASSWORD, .refuses_sha2 = refuses_sha2};
@@ -112,16 +111,16 @@ TEST(a_server_that_asks_for_the_password_in_clear_gets_no_answer)
 
 TEST(a_greeting_that_names_such_a_login_gets_no_password)
 {
-	assert_int_not_equal(login_try((struct request){.greets_with = "mysql_clear_password"}, false, NULL), HEARD_PASSWORD);
-	assert_int_not_equal(login_try((struct request){.greets_with = "dialog"}, false, NULL), HEARD_PASSWORD);
+	assert_int_not_equal(login_try((struct request){.greets_with = "mysql_clear_password"}, false, nullptr), HEARD_PASSWORD);
+	assert_int_not_equal(login_try((struct request){.greets_with = "dialog"}, false, nullptr), HEARD_PASSWORD);
 }
 
 /* The client's last answer would be its request for the server's key, with which it then encrypts the password. */
 TEST(only_a_client_of_mysql_goes_through_the_long_form_of_sha2)
 {
 	const struct request request = {NATIVE, "caching_sha2_password", SCRAMBLE, true};
-	assert_int_equal(login_try((struct request){NATIVE, "caching_sha2_password", SCRAMBLE, false}, false, NULL), HEARD_OTHER);
-	assert_int_equal(login_try(request, true, NULL), HEARD_NOTHING);
+	assert_int_equal(login_try((struct request){NATIVE, "caching_sha2_password", SCRAMBLE, false}, false, nullptr), HEARD_OTHER);
+	assert_int_equal(login_try(request, true, nullptr), HEARD_NOTHING);
 }
 
 int main(void)
@@ -132,5 +131,5 @@ int main(void)
 	    cmocka_unit_test(only_a_client_of_mysql_goes_through_the_long_form_of_sha2),
 	};
 	setenv("LIBMYSQL_ENABLE_CLEARTEXT_PLUGIN", "1", 1); /* as in the shell of an administrator who uses LDAP */
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

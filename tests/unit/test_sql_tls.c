@@ -17,9 +17,8 @@ enum {
 };
 
 /* Returns the module that is linked in, in place of the installed one. */
-const struct sql_module *sql_module_load(struct error *err)
+const struct sql_module *sql_module_load(struct error *)
 {
-	(void)err;
 	return &systole_sql_module;
 }
 
@@ -32,7 +31,7 @@ static gnutls_certificate_credentials_t credentials_make(void)
 	gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA, 256, 0);
 	gnutls_x509_crt_init(&certificate);
 	gnutls_x509_crt_set_key(certificate, key);
-	gnutls_x509_crt_set_dn(certificate, "CN=node1", NULL);
+	gnutls_x509_crt_set_dn(certificate, "CN=node1", nullptr);
 	gnutls_x509_crt_set_serial(certificate, "\1", 1);
 	gnutls_x509_crt_set_activation_time(certificate, 1);
 	gnutls_x509_crt_set_expiration_time(certificate, -1);
@@ -72,7 +71,7 @@ static pid_t server_start(bool logs_in, struct sql_target *target)
 	pid_t pid = fork();
 	assert_true(pid >= 0);
 	if (pid == 0) {
-		int fd = accept(listener, NULL, NULL);
+		int fd = accept(listener, nullptr, nullptr);
 		(void)send(fd, greeting, sizeof(greeting), 0);
 		if (logs_in)
 			login_accept(fd);
@@ -93,22 +92,20 @@ static void expect_late(pid_t server, enum sql_outcome outcome, const struct err
 	assert_non_null(strstr(err->sentence, "did not answer within"));
 }
 
-static void a_handshake_ends_at_its_deadline(void **state)
+static void a_handshake_ends_at_its_deadline(void **)
 {
 	struct sql_target target;
 	struct error err = {0};
-	struct sql *sql = NULL;
-	(void)state;
+	struct sql *sql = nullptr;
 	pid_t server = server_start(false, &target);
 	expect_late(server, sql_open(&target, clock_now_ms() + DEADLINE_MS, &sql, &err), &err);
 }
 
-static void a_statement_ends_at_its_deadline(void **state)
+static void a_statement_ends_at_its_deadline(void **)
 {
 	struct sql_target target;
 	struct error err = {0};
-	struct sql *sql = NULL;
-	(void)state;
+	struct sql *sql = nullptr;
 	pid_t server = server_start(true, &target);
 	assert_int_equal(sql_open(&target, clock_now_ms() + SILENCE_MS, &sql, &err), SQL_OK);
 	enum sql_outcome outcome = sql_run(sql, "DO 0", clock_now_ms() + DEADLINE_MS, &err);
@@ -122,5 +119,5 @@ int main(void)
 	    cmocka_unit_test(a_handshake_ends_at_its_deadline),
 	    cmocka_unit_test(a_statement_ends_at_its_deadline),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

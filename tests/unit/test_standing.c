@@ -124,7 +124,7 @@ static const char *right_taken(const struct config *config, const struct facts *
 		return "does not tell the other nodes";
 	if (standing_note(facts, &standing) == DIVERGENCE_NOTE_REMOVE)
 		return "loses its note";
-	return verdict_is_well(result) ? "is said to be well" : NULL;
+	return verdict_is_well(result) ? "is said to be well" : nullptr;
 }
 
 /* Tries one situation without a warning, and with each. A monitor that is not at its end yet may be cut off, and publishes all the same. */
@@ -147,19 +147,19 @@ static const char *situation_try(const struct config *config, const struct facts
 /* Returns in how many of all situations a node with this note gets a right. is_forbidden: fail for the first one. */
 static unsigned int situations_try(const char *note, bool is_forbidden)
 {
-	size_t count = ARRAY_LENGTH(primaries) * ARRAY_LENGTH(links) * ARRAY_LENGTH(hosts);
+	size_t count = countof(primaries) * countof(links) * countof(hosts);
 	unsigned int lapses = 0;
-	for (size_t m = 0; m < ARRAY_LENGTH(monitors); m++) {
+	for (size_t m = 0; m < countof(monitors); m++) {
 		struct decision decision = decision_of(monitors[m].decision);
 		for (size_t i = 0; i < count; i++) {
-			const char *const changes[] = {note, monitors[m].facts, hosts[i % ARRAY_LENGTH(hosts)],
-						       links[i / ARRAY_LENGTH(hosts) % ARRAY_LENGTH(links)],
-						       primaries[i / ARRAY_LENGTH(hosts) / ARRAY_LENGTH(links)]};
-			struct facts facts = facts_with(changes, ARRAY_LENGTH(changes));
+			const char *const changes[] = {note, monitors[m].facts, hosts[i % countof(hosts)],
+						       links[i / countof(hosts) % countof(links)],
+						       primaries[i / countof(hosts) / countof(links)]};
+			struct facts facts = facts_with(changes, countof(changes));
 			const char *taken = situation_try(&decision.config, &facts);
 			if (taken && is_forbidden)
 				fail_msg("a diverged replica %s:\n%s\n\t%s", taken, monitors[m].decision, facts_format(&facts));
-			lapses += taken != NULL;
+			lapses += taken != nullptr;
 			facts_clear(&facts);
 		}
 		decision_clear(&decision);
@@ -245,7 +245,7 @@ TEST(a_suspect_node_gains_no_score_when_the_primary_dies)
 {
 	const char *const moments[] = {WRITTEN_UNASKED, WRITTEN_UNASKED " node2.role=replica server.receiver=connecting"};
 	struct decision decision = decision_of("monitor mariadb interval=2000");
-	for (size_t i = 0; i < ARRAY_LENGTH(moments); i++) {
+	for (size_t i = 0; i < countof(moments); i++) {
 		struct facts facts = facts_with(&moments[i], 1);
 		const struct verdict result = decide_monitor(&decision.config, &facts);
 		assert_int_equal(publication_of(&decision.config, &facts, &result).score, SCORE_BEHIND);
@@ -275,7 +275,7 @@ TEST(no_state_that_is_unknown_gives_a_right)
 	unknown[0].data = DATA_UNKNOWN;
 	unknown[1].link = LINK_UNKNOWN;
 	unknown[2].host = HOST_UNKNOWN;
-	for (size_t i = 0; i < ARRAY_LENGTH(unknown); i++) {
+	for (size_t i = 0; i < countof(unknown); i++) {
 		const struct rights rights = standing_rights(&unknown[i]);
 		assert_true(rights.reads < READS_YES && !rights.counts && !rights.archives);
 	}
@@ -458,7 +458,7 @@ static struct verdict message_for(const char *first, const char *second, const s
 {
 	const char *const changes[] = {"managed=no", first, second};
 	struct decision decision = decision_of("monitor mariadb interval=2000");
-	struct facts facts = facts_with(changes, ARRAY_LENGTH(changes));
+	struct facts facts = facts_with(changes, countof(changes));
 	const struct verdict said = decide_warning(&decision.config, &facts, warnings, decide_monitor(&decision.config, &facts));
 	facts_clear(&facts);
 	decision_clear(&decision);
@@ -468,7 +468,7 @@ static struct verdict message_for(const char *first, const char *second, const s
 TEST(a_reason_hides_only_those_below_it)
 {
 	const struct warnings no_warnings = {0};
-	const struct trouble *end = troubles + ARRAY_LENGTH(troubles);
+	const struct trouble *end = troubles + countof(troubles);
 	for (const struct trouble *above = troubles; above < end; above++) {
 		for (const struct trouble *below = above; below < end; below++) {
 			const struct verdict said = message_for(above->facts, below->facts, &no_warnings);
@@ -485,7 +485,7 @@ TEST(a_reason_hides_only_those_below_it)
 
 static bool has_row(const char *name)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(troubles); i++)
+	for (size_t i = 0; i < countof(troubles); i++)
 		if (str_equal(troubles[i].name, name))
 			return true;
 	return false;
@@ -513,17 +513,17 @@ TEST(every_reason_of_a_replica_has_its_place_in_that_order)
 TEST(a_warning_hides_only_those_below_it_and_no_reason)
 {
 	static char above[] = "above", below[] = "below";
-	if (ARRAY_LENGTH(quiet_warnings) + ARRAY_LENGTH(other_warnings) != WARNING_COUNT)
+	if (countof(quiet_warnings) + countof(other_warnings) != WARNING_COUNT)
 		fail_msg("a new warning hides all after it in enum warning. Give it its place in quiet_warnings[]");
-	for (size_t i = 0; i < ARRAY_LENGTH(quiet_warnings); i++) {
+	for (size_t i = 0; i < countof(quiet_warnings); i++) {
 		struct warnings warnings = {0};
-		for (size_t later = i + 1; later < ARRAY_LENGTH(quiet_warnings); later++)
+		for (size_t later = i + 1; later < countof(quiet_warnings); later++)
 			warnings.of[quiet_warnings[later]] = below;
 		warnings.of[quiet_warnings[i]] = above;
 		const struct verdict said = message_for("", "", &warnings);
 		if (!strstr(said.reason, above))
 			fail_msg("the warning %s is hidden by %s", warning_name(quiet_warnings[i]), reason_id(said.id));
-		for (size_t t = 0; t < ARRAY_LENGTH(troubles); t++)
+		for (size_t t = 0; t < countof(troubles); t++)
 			assert_int_equal(message_for(troubles[t].facts, "", &warnings).id, troubles[t].reason);
 	}
 }
@@ -554,5 +554,5 @@ int main(void)
 	    cmocka_unit_test(every_reason_of_a_replica_has_its_place_in_that_order),
 	    cmocka_unit_test(a_warning_hides_only_those_below_it_and_no_reason),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -39,7 +39,7 @@ TEST(nodes_are_read_with_all_their_links)
 	assert_text(nodelist_names(three), "node1 node10 node3 ");
 	assert_text(nodelist_addresses(three, "node10"), "10.0.0.10 fd00::10 ");
 	assert_text(nodelist_addresses(three, "node2"), "");
-	assert_text(nodelist_names(NULL), "");
+	assert_text(nodelist_names(nullptr), "");
 }
 
 TEST(one_node_keeps_nothing_that_was_made_for_more)
@@ -82,19 +82,19 @@ static void lines_add(struct strbuf *text, const char *lines, unsigned int *seed
 	static const char *const before[] = {"",       "\t", "\n  ", "# }\n", " # node {\n", "#ring0_addr: 127.0.0.1\n", "# device {\n",
 					     "a: {}\n"};
 	for (; *lines; lines = strchr(lines, '\n') + 1) {
-		strbuf_add(text, before[(size_t)rand_r(seed) % ARRAY_LENGTH(before)]);
+		strbuf_add(text, before[(size_t)rand_r(seed) % countof(before)]);
 		strbuf_addf(text, "%.*s%s", (int)strcspn(lines, "\n"), lines, rand_r(seed) % 2 ? "\n" : " \r\n");
 	}
 }
 
 static bool script_says(const char *function, const char *conf)
 {
-	_cleanup_free_ char *top = realpath(getenv("srcdir") ? getenv("srcdir") : ".", NULL),
+	_cleanup_free_ char *top = realpath(getenv("srcdir") ? getenv("srcdir") : ".", nullptr),
 			    *path = str_printf("%s/src/cli/job/scripts/membership.sh", top);
-	const char *const argv[] = {"/bin/sh", "-c", ". \"$0\"; corosync_conf=$1; $2", path, "@SECRET@", function, NULL};
+	const char *const argv[] = {"/bin/sh", "-c", ". \"$0\"; corosync_conf=$1; $2", path, "@SECRET@", function, nullptr};
 	int status = 0;
 	const struct proc_helper shell = {.argv = (char *const *)argv, .input = -1, .secret = conf, .uid = geteuid(), .gid = getegid()};
-	assert_int_equal(proc_help(&shell, UINT64_MAX / 2, &status, NULL, NULL, NULL), 0);
+	assert_int_equal(proc_help(&shell, UINT64_MAX / 2, &status, nullptr, nullptr, nullptr), 0);
 	return status == 0;
 }
 
@@ -149,8 +149,8 @@ TEST(only_a_node_of_this_cluster_that_has_missed_the_forcing_is_lost)
 	assert_false(forced_without(7, 5, first + 1, "promotion"));
 	assert_true(forced_without(0, 5, first + 1, reason)); /* it was lost before it had stored the identity */
 	assert_false(forced_without(0, 5, first + 1, "promotion"));
-	assert_false(forced_without(0, 5, first + 1, NULL));
-	assert_false(forced_without(7, 5, first + 1, NULL));
+	assert_false(forced_without(0, 5, first + 1, nullptr));
+	assert_false(forced_without(7, 5, first + 1, nullptr));
 }
 
 struct scene {
@@ -185,12 +185,12 @@ TEST(quorum_is_forced_only_where_the_usual_rules_cannot_go_on)
 		bool quorum;
 		const char *refusal;
 	} rows[] = {
-	    {"p--", "5.1:majority:3:node1", false, NULL},
-	    {"r--", "5.2:alone:3:node2", false, NULL},
-	    {"r-", "5.1:majority:2:node2", false, NULL},
-	    {"p-", "5.1:majority:2:node1", true, NULL},	   /* its commits wait */
-	    {"rnn--", "5.1:majority:3:node4", true, NULL}, /* Corosync counts the non-voting replicas */
-	    {"rrr--", "5.1:majority:5:node4", true, NULL}, /* MariaDB needs four reports */
+	    {"p--", "5.1:majority:3:node1", false, nullptr},
+	    {"r--", "5.2:alone:3:node2", false, nullptr},
+	    {"r-", "5.1:majority:2:node2", false, nullptr},
+	    {"p-", "5.1:majority:2:node1", true, nullptr},    /* its commits wait */
+	    {"rnn--", "5.1:majority:3:node4", true, nullptr}, /* Corosync counts the non-voting replicas */
+	    {"rrr--", "5.1:majority:5:node4", true, nullptr}, /* MariaDB needs four reports */
 	    {"pr-", "5.1:majority:3:node1", true, "enough nodes"},
 	    {"rr-", "5.2:alone:3:node3", true, "enough nodes"},
 	    {"p-", "5.2:alone:2:node1", true, "enough nodes"},
@@ -200,7 +200,7 @@ TEST(quorum_is_forced_only_where_the_usual_rules_cannot_go_on)
 	    {"---", "5.1:majority:3:node1", false, "still starting"},
 	    {"r--", "", false, "knows of no primary"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct scene scene;
 		scene_make(&scene, rows[i].nodes, rows[i].record, rows[i].quorum);
 		assert_says(why_not_force(&scene.overview, &scene.database, "node1", &scene.record), rows[i].refusal);
@@ -226,7 +226,7 @@ TEST(the_new_record_counts_the_survivors_and_keeps_unreplicated_writes_bound)
 	    {"r-r--", "5.2:alone:5:node1", "100000.1:alone:2:node1 100000.1:node1,node3"},
 	    {"rnr--", "100007.1:majority:4:node4", "200000.1:majority:2:node1 200000.1:node1,node3"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct scene scene;
 		scene_make(&scene, rows[i].nodes, rows[i].before, false);
 		const struct record next = record_forced(&scene.database, "node1", &scene.record, 6);
@@ -292,5 +292,5 @@ int main(void)
 	    cmocka_unit_test(no_survivor_is_told_that_nothing_can_be_lost),
 	    cmocka_unit_test(a_file_lost_that_cannot_be_read_permits_no_start),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

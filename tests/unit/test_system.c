@@ -28,14 +28,14 @@ static char *path_made(const char *name)
 {
 	char *path = str_printf("%s%s", root, name);
 	_cleanup_free_ char *dir = str_ndup(path, (size_t)(strrchr(path, '/') - path));
-	assert_int_equal(dir_make(dir, 0755, getuid(), getgid(), NULL), 0);
+	assert_int_equal(dir_make(dir, 0755, getuid(), getgid(), nullptr), 0);
 	return path;
 }
 
 static void put(const char *name, const char *text)
 {
 	_cleanup_free_ char *path = path_made(name);
-	assert_int_equal(file_write(path, text, 0644, NULL), 0);
+	assert_int_equal(file_write(path, text, 0644, nullptr), 0);
 }
 
 static void link_put(const char *name, const char *target)
@@ -44,9 +44,8 @@ static void link_put(const char *name, const char *target)
 	assert_int_equal(symlink(target, path), 0);
 }
 
-static int root_make(void **state)
+static int root_make(void **)
 {
-	(void)state;
 	snprintf(root, sizeof(root), "/tmp/systole-system-XXXXXX");
 	config = (struct config){.datadir = (char *)"/var/lib/mysql", .config = (char *)"/etc/mysql/my.cnf", .port = 3306};
 	option_lines = "";
@@ -61,10 +60,9 @@ static int root_make(void **state)
 	return 0;
 }
 
-static int root_remove(void **state)
+static int root_remove(void **)
 {
-	(void)state;
-	return tree_remove("/tmp", basename(root), NULL);
+	return tree_remove("/tmp", basename(root), nullptr);
 }
 
 static void assert_units(const char *wanted, bool wanted_enabled)
@@ -124,11 +122,11 @@ TEST(a_random_unit_is_named_only_with_the_server_in_it)
 	for (int round = 0; round < 1000; round++) {
 		_cleanup_strbuf_ struct strbuf text = {0};
 		for (int n = 1 + rand_r(&seed) % 12; n; n--)
-			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % countof(parts)]);
 		put(SHIPPED "mariadb.service", text.text);
-		_cleanup_free_ char *remedy = units_remedy_by_options(root, &config, option_lines, NULL);
+		_cleanup_free_ char *remedy = units_remedy_by_options(root, &config, option_lines, nullptr);
 		assert_true(!remedy || (strstr(text.text, "ExecStart=") && strstr(text.text, "/mysqld")));
-		named += remedy != NULL;
+		named += remedy != nullptr;
 	}
 	assert_true(named > 0);
 }
@@ -188,7 +186,7 @@ TEST(the_sandbox_leaves_out_what_the_server_needs)
 	_cleanup_(user_options_clear) struct user_options options = {0};
 	config.datadir = (char *)"/usr/local/mysql/data";
 	user_options_parse("--ssl-key=/etc/key --tmpdir=/home/tmp --log-bin=/rootless/bin", &options);
-	const struct sandbox plan = sandbox_plan(&config, &options, (char *[]){NULL});
+	const struct sandbox plan = sandbox_plan(&config, &options, (char *[]){nullptr});
 	assert_string_equal(plan.read_only[0], "/boot");
 	assert_string_equal(plan.read_only[1], "/etc");
 	assert_string_equal(plan.hidden[0], "/root");
@@ -198,7 +196,7 @@ static bool hides_home(const char *said, const char *option_file)
 {
 	_cleanup_(user_options_clear) struct user_options options = {0};
 	user_options_parse(said, &options);
-	return str_equal(sandbox_plan(&config, &options, (char *[]){(char *)option_file, NULL}).hidden[0], "/home");
+	return str_equal(sandbox_plan(&config, &options, (char *[]){(char *)option_file, nullptr}).hidden[0], "/home");
 }
 
 TEST(the_sandbox_finds_paths_in_lists_and_in_the_data_directory)
@@ -206,20 +204,20 @@ TEST(the_sandbox_finds_paths_in_lists_and_in_the_data_directory)
 	_cleanup_free_ char *data = str_printf("%s/data", root), *link = str_printf("%s/shop/old.MYD", data);
 	config.datadir = data;
 	put("/data/shop/near.isl", "/srv/tables/shop/near.ibd");
-	assert_true(hides_home("--tmpdir=/tmp:/homeless", NULL));
-	assert_false(hides_home("--tmpdir=/tmp:/home/tmp", NULL));
-	assert_false(hides_home("--innodb-directories=/srv;/home/tables", NULL));
-	assert_false(hides_home("--file-key-management-filekey=FILE:/home/key", NULL));
+	assert_true(hides_home("--tmpdir=/tmp:/homeless", nullptr));
+	assert_false(hides_home("--tmpdir=/tmp:/home/tmp", nullptr));
+	assert_false(hides_home("--innodb-directories=/srv;/home/tables", nullptr));
+	assert_false(hides_home("--file-key-management-filekey=FILE:/home/key", nullptr));
 	assert_false(hides_home("", "/home/dba/included.cnf"));
 	assert_int_equal(symlink("/home", link), 0);
-	assert_false(hides_home("", NULL));
+	assert_false(hides_home("", nullptr));
 	assert_int_equal(unlink(link), 0);
 	put("/data/mysqld-auto.cnf", "{\"slow_query_log_file\": {\"Value\": \"/home/logs/slow\"}}");
-	assert_false(hides_home("", NULL));
+	assert_false(hides_home("", nullptr));
 	put("/data/mysqld-auto.cnf", "{}");
 	put("/data/shop/far.isl", "/home/tables/shop/far.ibd");
-	assert_false(hides_home("", NULL));
-	config.datadir = NULL;
+	assert_false(hides_home("", nullptr));
+	config.datadir = nullptr;
 }
 
 TEST(what_a_connection_has_sent_is_known_without_its_socket)
@@ -230,7 +228,7 @@ TEST(what_a_connection_has_sent_is_known_without_its_socket)
 	int listener = socket(AF_INET, SOCK_STREAM, 0), sender = socket(AF_INET, SOCK_STREAM, 0);
 	assert_false(bind(listener, &address, size) || listen(listener, 1) || getsockname(listener, &address, &size) ||
 		     connect(sender, &address, size));
-	int receiver = accept(listener, NULL, NULL);
+	int receiver = accept(listener, nullptr, nullptr);
 	uint64_t before = diag_sent(ntohs(address.sin_port));
 	assert_int_equal(write(sender, bytes, sizeof(bytes)), sizeof(bytes));
 	assert_true(read(receiver, bytes, sizeof(bytes)) > 0 && write(receiver, "", 1) == 1 && read(sender, bytes, 1) == 1);
@@ -306,7 +304,7 @@ TEST(engine_files_outside_of_the_data_directory_are_found_and_no_copy_uses_them)
 	    {"--innodb-data-file-path=/var/lib/mysql/a:1M;/disk/b:1M:autoextend",
 	     "innodb_data_file_path:", "innodb_data_file_path: --innodb_data_file_path=a:1M;b:1M:autoextend"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		assert_string_equal(engine_files_said(cases[i].printed, ENGINE_FILES_INSIDE), cases[i].inside);
 		assert_string_equal(engine_files_said(cases[i].printed, ENGINE_FILES_ALL), cases[i].all);
 	}
@@ -327,13 +325,13 @@ TEST(engine_files_move_to_the_subdirectories_that_the_options_name)
 	link_put("/link", "data");
 	config = (struct config){.datadir = link, .user = getpwuid(getuid())->pw_name, .group = getgrgid(getgid())->gr_name};
 	user_options_parse(printed, &options);
-	for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
+	for (size_t i = 0; i < countof(files); i++) {
 		_cleanup_free_ char *name = str_printf("/copy/%s", files[i][0]);
 		put(name, "");
 	}
-	assert_int_equal(engine_files_place(&config, &options, copy, NULL), 0);
-	assert_int_equal(engine_files_place(&config, &options, copy, NULL), 0);
-	for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
+	assert_int_equal(engine_files_place(&config, &options, copy, nullptr), 0);
+	assert_int_equal(engine_files_place(&config, &options, copy, nullptr), 0);
+	for (size_t i = 0; i < countof(files); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s/%s", copy, files[i][1], files[i][0]);
 		assert_int_equal(path_exists(path), PRESENCE_YES);
 	}
@@ -343,7 +341,7 @@ TEST(engine_files_move_to_the_subdirectories_that_the_options_name)
 	assert_true(engine_files_own_directory(&config, &options, "innodb"));
 	assert_false(engine_files_own_directory(&config, &options, "logs") || engine_files_own_directory(&config, &options, "shop"));
 	put("/copy/one", "another");
-	assert_int_equal(engine_files_place(&config, &options, copy, NULL), -1);
+	assert_int_equal(engine_files_place(&config, &options, copy, nullptr), -1);
 }
 
 static bool is_there(const char *name)
@@ -360,7 +358,7 @@ TEST(placing_goes_on_after_a_subdirectory_has_reached_the_data_directory)
 	user_options_parse("--innodb-data-home-dir=innodb --innodb-undo-directory=undo", &options);
 	put("/data/innodb/ibdata1", "");
 	put("/copy/undo001/table.frm", "");
-	assert_int_equal(engine_files_place(&config, &options, copy, NULL), 0);
+	assert_int_equal(engine_files_place(&config, &options, copy, nullptr), 0);
 	assert_false(is_there("/copy/innodb"));
 	assert_true(is_there("/copy/undo") && is_there("/copy/undo001/table.frm"));
 }
@@ -373,7 +371,7 @@ TEST(the_copy_of_a_former_data_directory_gets_its_engine_files_at_the_top)
 	user_options_parse("--innodb-data-home-dir=innodb --innodb-log-group-home-dir=logs/redo --aria-log-dir-path=aria", &options);
 	put("/copy/innodb/ibdata1", "");
 	put("/copy/logs/redo/ib_logfile0", "");
-	assert_int_equal(engine_files_gather(&config, &options, copy, NULL), 0);
+	assert_int_equal(engine_files_gather(&config, &options, copy, nullptr), 0);
 	assert_true(is_there("/copy/ibdata1") && is_there("/copy/ib_logfile0"));
 }
 
@@ -403,5 +401,5 @@ int main(void)
 	    IN_ROOT(the_copy_of_a_former_data_directory_gets_its_engine_files_at_the_top),
 	    cmocka_unit_test(what_a_connection_has_sent_is_known_without_its_socket),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -56,8 +56,8 @@ TEST(the_remedy_of_an_error_outlasts_what_is_put_before_it)
 TEST(every_reason_has_an_id_of_its_own_and_stands_in_the_manual)
 {
 	const char *source = getenv("srcdir");
-	_cleanup_free_ char *path = str_printf("%s/doc/reference/messages.md", source ? source : "."), *page = NULL;
-	assert_int_equal(file_read(path, 1 << 20, &page, NULL), 0);
+	_cleanup_free_ char *path = str_printf("%s/doc/reference/messages.md", source ? source : "."), *page = nullptr;
+	assert_int_equal(file_read(path, 1 << 20, &page, nullptr), 0);
 	for (enum reason reason = REASON_NONE + 1; reason < REASON_COUNT; reason++) {
 		_cleanup_free_ char *item = str_printf("\n### %s\n", reason_id(reason));
 		assert_int_equal(reason_of_id(reason_id(reason)), reason);
@@ -76,5 +76,5 @@ int main(void)
 	    cmocka_unit_test(every_reason_has_an_id_of_its_own_and_stands_in_the_manual),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -17,18 +17,18 @@ TEST(the_common_mode_falls_on_evidence_and_rises_on_all_of_it)
 	    {"none", {OURS, OURS, OURS}, BEST},
 	    {"none", {OURS, OURS, "unknown"}, "none"},
 	    {"none", {OURS, "verify,certified,ca:7", "unknown"}, BEST},
-	    {"none", {OURS, OURS, NULL}, "none"},
+	    {"none", {OURS, OURS, nullptr}, "none"},
 	    {"none", {OURS, OURS, "verify,ca:9"}, "none"},
 	    {"none", {"unknown", OURS, OURS}, "none"},
 	    {BEST, {OURS, "unknown", "unknown"}, BEST},
 	    {BEST, {OURS, OURS, "verify,ca:9"}, BEST},
 	    {BEST, {OURS, OURS, "encrypt,ca:7"}, "encrypt,certified"},
 	    {BEST, {OURS, OURS, "encrypt"}, "encrypt"},
-	    {BEST, {OURS, OURS, NULL}, "none"},
+	    {BEST, {OURS, OURS, nullptr}, "none"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		struct tls_offer offers[3];
-		for (size_t k = 0; k < ARRAY_LENGTH(offers); k++)
+		for (size_t k = 0; k < countof(offers); k++)
 			offers[k] = tls_offer_parse(rows[i].offers[k]);
 		_cleanup_free_ char *after = tls_mode_format(tls_common_mode(tls_mode_parse(rows[i].before), offers, 3, 3));
 		assert_string_equal(after, rows[i].after);
@@ -56,7 +56,7 @@ TEST(random_words_and_files_are_read_safely)
 		_cleanup_strbuf_ struct strbuf text = {0};
 		for (int i = 0; i <= round % 9; i++) {
 			seed = seed * 1664525 + 1013904223;
-			strbuf_add(&text, pieces[(seed >> 16) % ARRAY_LENGTH(pieces)]);
+			strbuf_add(&text, pieces[(seed >> 16) % countof(pieces)]);
 		}
 		const struct tls_offer offer = tls_offer_parse(text.text);
 		_cleanup_free_ char *word = tls_offer_format(&offer), *certificates = certificates_of(text.text);
@@ -73,5 +73,5 @@ int main(void)
 	    cmocka_unit_test(the_common_mode_falls_on_evidence_and_rises_on_all_of_it),
 	    cmocka_unit_test(random_words_and_files_are_read_safely),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -25,9 +25,8 @@ static struct words sent;
 static uint64_t now_s;
 static bool command_runs;
 
-static int reset(void **state)
+static int reset(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < NODES; i++) {
 		free(watchers[i].stored);
 		free(watchers[i].shared);
@@ -211,8 +210,8 @@ TEST(a_node_that_has_rebooted_tells_nothing_again)
 {
 	lasts("PRb", 6);
 	for (size_t i = 0; i < NODES; i++) {
-		str_set(&watchers[i].stored, NULL);
-		str_set(&watchers[i].shared, NULL);
+		str_set(&watchers[i].stored, nullptr);
+		str_set(&watchers[i].shared, nullptr);
 		lasts("PRb", 20);
 	}
 	lasts("PRR", 6);
@@ -232,7 +231,7 @@ TEST(certificates_that_expire_on_all_nodes_send_two_messages)
 	assert_says(0, "Also: the TLS certificate needs renewal on n3.");
 	for (size_t i = 0; i < NODES; i++) {
 		nodes[i].certified_until = NOW + 900 * 86400;
-		reports(&nodes[i], node_role(&nodes[i]), REASON_NONE, NULL);
+		reports(&nodes[i], node_role(&nodes[i]), REASON_NONE, nullptr);
 		seconds_pass(120);
 	}
 	seconds_pass(3600);
@@ -327,11 +326,11 @@ TEST(each_change_of_the_primary_is_told_once_whatever_the_clocks_say)
 	_cleanup_(history_clear) struct history history = {0};
 	cluster_make("PRR");
 	change_add(&history, 1, "n1", "took by=Pacemaker: first start", NOW - 600);
-	_cleanup_free_ char *shared = changes_tell(&history, NULL, NOW);
+	_cleanup_free_ char *shared = changes_tell(&history, nullptr, NOW);
 	assert_sent("");
 	change_add(&history, 2, "n2", "took from=n1 by=administrator: n1 went into standby", NOW + 50);
 	change_add(&history, 3, "n3", "took noticed=2100 address=5 from=n2 by=Pacemaker: n2 was lost", NOW + 10);
-	change_add(&history, 4, "n1", NULL, NOW + 3600);
+	change_add(&history, 4, "n1", nullptr, NOW + 3600);
 	for (int i = 0; i < 2; i++)
 		shared = changes_tell(&history, shared, NOW + 3610);
 	assert_sent(MOVED LOST);
@@ -420,12 +419,12 @@ TEST(a_backup_may_be_as_old_as_backup_max_age_allows)
 		uint64_t hours;
 		bool is_told;
 	} rows[] = {{"", 28, false}, {"", 31, true}, {"8d", 7 * 24, false}, {"8d", 9 * 24, true}, {"0", 900, false}, {"2h", 3, true}};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-		reset(NULL);
+	for (size_t i = 0; i < countof(rows); i++) {
+		reset(nullptr);
 		cluster_make("PRR");
 		_cleanup_free_ char *parameter = str_printf("OCF_RESKEY_backup_max_age=%s", rows[i].parameter);
 		char **others = database->parameters;
-		database->parameters = (char *[]){parameter, NULL};
+		database->parameters = (char *[]){parameter, nullptr};
 		nodes[0].archiver_ok = TRI_YES;
 		nodes[0].backup_at = NOW - rows[i].hours * 3600;
 		seconds_pass(3600);
@@ -446,13 +445,13 @@ TEST(every_rule_has_a_trouble_and_a_sentence_with_a_command)
 {
 	cluster_make("PRR");
 	for (const struct alert_rule *rule = alert_rules; rule->name; rule++) {
-		const struct alert_subject subject = {&overview, database, rule->of_node ? nodes : NULL, NOW};
+		const struct alert_subject subject = {&overview, database, rule->of_node ? nodes : nullptr, NOW};
 		_cleanup_free_ char *summary = alert_summary(rule, &subject, "n2");
 		assert_null(strchr(summary, '{'));
 		assert_non_null(strstr(summary, ": syst"));
 		assert_int_equal(rule->trouble == TROUBLE_NONE, str_in_list("SystoleSaysNothing FailoverHappened", rule->name));
-		assert_int_equal(rule->holds != NULL, rule->trouble > TROUBLE_PACEMAKER);
-		assert_int_equal(alert_wait_ms(rule) > 0, rule->wait != NULL);
+		assert_int_equal(rule->holds != nullptr, rule->trouble > TROUBLE_PACEMAKER);
+		assert_int_equal(alert_wait_ms(rule) > 0, rule->wait != nullptr);
 	}
 }
 
@@ -484,7 +483,7 @@ TEST(an_alert_gets_what_it_selects_and_without_a_selection_everything)
 	    "<alert path='/bin/true'><recipient value='x@example.com'/></alert></alerts></configuration></cib>";
 	/* clang-format on */
 	_cleanup_strbuf_ struct strbuf found = {0};
-	assert_int_equal(overview_read(cib, &overview, NULL), 0);
+	assert_int_equal(overview_read(cib, &overview, nullptr), 0);
 	_cleanup_(recipients_clear) struct recipients recipients = recipients_read(&overview, "db");
 	for (const struct recipient *one = recipients.items; one < recipients.items + recipients.count; one++)
 		strbuf_addf(&found, "%s %d%d %s|", one->address, one->gets[NEWS_CHANGE], one->gets[NEWS_TROUBLE],
@@ -539,5 +538,5 @@ int main(void)
 	    cmocka_unit_test_setup(an_alert_gets_what_it_selects_and_without_a_selection_everything, reset),
 	    cmocka_unit_test_setup(a_change_has_metrics_once_its_cause_is_known, reset),
 	};
-	return cmocka_run_group_tests(tests, NULL, reset);
+	return cmocka_run_group_tests(tests, nullptr, reset);
 }

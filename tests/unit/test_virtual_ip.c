@@ -24,13 +24,13 @@ static struct overview cluster_of(const char *first, const char *primary, const 
 			 "class='ocf' provider='systole' type='mysql'>" MONITOR_OPERATIONS
 			 "</primitive></clone></resources><constraints><rsc_colocation rsc='vip' "
 			 "with-rsc='db-clone' with-rsc-role='Promoted' score='INFINITY'/></constraints></configuration><status>");
-	for (size_t i = 0; i < ARRAY_LENGTH(actions); i++)
+	for (size_t i = 0; i < countof(actions); i++)
 		strbuf_addf(&cib,
 			    "<node_state uname='n%zu' in_ccm='true' crmd='online' join='member'><lrm><lrm_resources>"
 			    "<lrm_resource id='vip'>%s</lrm_resource></lrm_resources></lrm></node_state>",
 			    i + 1, actions[i]);
 	strbuf_add(&cib, "</status></cib>");
-	assert_int_equal(overview_read(cib.text, &overview, NULL), 0);
+	assert_int_equal(overview_read(cib.text, &overview, nullptr), 0);
 	overview.databases->nodes[1].published.role = ROLE_PRIMARY;
 	return overview;
 }
@@ -72,5 +72,5 @@ int main(void)
 	    cmocka_unit_test(an_address_that_a_probe_has_found_on_a_second_node_is_an_outage),
 	    cmocka_unit_test(an_address_that_has_not_reached_the_primary_is_an_outage),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

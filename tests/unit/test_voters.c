@@ -55,5 +55,5 @@ int main(void)
 	    cmocka_unit_test(without_a_mark_nobody_is_left_out),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

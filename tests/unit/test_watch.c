@@ -49,7 +49,7 @@ TEST(each_fault_is_named_and_takes_its_rights)
 	    {"local_role=replica server.executed=0-1-9", 0, "unknown unknown "},
 	    {"server.writable=yes", 0, "unknown unknown "},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		const struct watch_result before = {.well_ms = NOW_MS - rows[i].unwell_ms, .executed = 9};
 		const struct watch_result result = judge(rows[i].facts, &before, NOW_MS);
 		_cleanup_free_ char *found = str_printf("%s %s %s", tri_name(result.writes), tri_name(result.reads), result.fault);
@@ -83,8 +83,8 @@ TEST(a_result_is_read_as_it_was_written_and_anything_else_allows_nothing)
 	assert_true(read.role == ROLE_PRIMARY && read.writes == TRI_NO && read.reads == TRI_YES && read.well_ms == 5 && read.executed == 7);
 	assert_true(read.followed);
 	assert_string_equal(read.fault, written.fault);
-	const char *const others[] = {NULL, "", "\n", "role=primary reads=yes", "reads=yes reads=yes\n", "reads=perhaps\n"};
-	for (size_t i = 0; i < ARRAY_LENGTH(others); i++)
+	const char *const others[] = {nullptr, "", "\n", "role=primary reads=yes", "reads=yes reads=yes\n", "reads=perhaps\n"};
+	for (size_t i = 0; i < countof(others); i++)
 		assert_int_equal(watch_result_parse(others[i]).reads, TRI_UNKNOWN);
 }
 
@@ -96,5 +96,5 @@ int main(void)
 	    cmocka_unit_test(only_a_primary_with_enough_semi_sync_replicas_is_followed),
 	    cmocka_unit_test(a_result_is_read_as_it_was_written_and_anything_else_allows_nothing),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -18,10 +18,10 @@ struct record records[RECORDED_COUNT];
 void positions_make(void)
 {
 	static const char *const texts[3][POSITION_COUNT] = {
-	    [GTID_FLAVOUR_MYSQL] = {NULL, "", "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-18", "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-20",
+	    [GTID_FLAVOUR_MYSQL] = {nullptr, "", "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-18", "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-20",
 				    "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-22",
 				    "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-19,9f6b2c1e-71ca-11e1-9e33-c80aa9429562:1"},
-	    [GTID_FLAVOUR_MARIADB] = {NULL, "", "0-1-18", "0-1-20", "0-1-22", "0-1-19,0-2-20"},
+	    [GTID_FLAVOUR_MARIADB] = {nullptr, "", "0-1-18", "0-1-20", "0-1-22", "0-1-19,0-2-20"},
 	};
 
 	for (int f = GTID_FLAVOUR_MYSQL; f <= GTID_FLAVOUR_MARIADB; f++)
@@ -81,7 +81,7 @@ const struct view reports[] = {
     {.role = ROLE_PRIMARY, .epoch = EPOCH, .report_epoch = EPOCH, .candidate = "node1", .held = SAME, .data = TRI_YES},
     {.role = ROLE_PRIMARY, .epoch = EPOCH + 1, .data = TRI_YES},
 };
-const size_t report_count = ARRAY_LENGTH(reports);
+const size_t report_count = countof(reports);
 
 static void records_make(uint64_t voters)
 {

@@ -1,8 +1,7 @@
 /* world.h - what the enumerations turn: one configuration, one set of facts, the others as they may show themselves; and the laws that every
  * verdict about them is judged by. The laws stand here once more, in their own words (DESIGN.md 1, doc/internals/protocol.md): they use nothing of
  * src/core but the sets, so that a slip in a decision does not repeat itself in its test. */
-#ifndef SYSTOLE_TESTS_WORLD_H
-#define SYSTOLE_TESTS_WORLD_H
+#pragma once
 
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -85,12 +84,12 @@ struct dial {
 	int count;
 	uint64_t values[RECORDED_COUNT];
 };
-#define DIAL(field, kind, ...)                                                                  \
-	{                                                                                       \
-		offsetof(struct facts, field), kind, ARRAY_LENGTH(((uint64_t[]){__VA_ARGS__})), \
-		{                                                                               \
-			__VA_ARGS__                                                             \
-		}                                                                               \
+#define DIAL(field, kind, ...)                                                             \
+	{                                                                                  \
+		offsetof(struct facts, field), kind, countof(((uint64_t[]){__VA_ARGS__})), \
+		{                                                                          \
+			__VA_ARGS__                                                        \
+		}                                                                          \
 	}
 #define TRI(field) DIAL(field, ENUM, TRI_UNKNOWN, TRI_NO, TRI_YES)
 #define ROLE(field) DIAL(field, ENUM, ROLE_UNKNOWN, ROLE_REPLICA, ROLE_PRIMARY, ROLE_RECOVERING)
@@ -147,5 +146,3 @@ bool law_confirmed(void);
 bool law_may_be_shed(const struct peer_facts *peer);
 bool law_written_by_hand(const struct peer_facts *peer);
 bool law_may_be_left_out(const struct peer_facts *peer, const struct gtid_set *held);
-
-#endif

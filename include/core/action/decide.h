@@ -1,8 +1,7 @@
 /* decide.h - from facts to the next step. Pure: the same configuration and facts always give the same verdict. An action asks again after
  * every step, with fresh facts, until the step is STEP_DONE; so a verdict never counts on what an earlier step should have done.
  * UNKNOWN is never read as permission: it gives STEP_WAIT, STEP_LOOK or a refusal. */
-#ifndef SYSTOLE_CORE_ACTION_DECIDE_H
-#define SYSTOLE_CORE_ACTION_DECIDE_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -15,5 +14,3 @@ struct verdict decide_promote(const struct config *config, const struct facts *f
 struct verdict decide_demote(const struct config *config, const struct facts *facts);
 /* pre-demote, while the primary still takes writes: its record no longer binds the others to it, if they have everything. */
 struct verdict decide_leave(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,6 +1,5 @@
 /* decide_primary.h - the monitor's decision for a primary whose server answers. Pure. */
-#ifndef SYSTOLE_CORE_ACTION_DECIDE_PRIMARY_H
-#define SYSTOLE_CORE_ACTION_DECIDE_PRIMARY_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -11,5 +10,3 @@ struct verdict decide_monitor_primary(const struct config *config, const struct 
 
 /* Tells whether commits are stalled, and a peer is a voter whose acknowledgement would release them. */
 bool peer_may_acknowledge(const struct facts *facts, const struct peer_facts *peer);
-
-#endif

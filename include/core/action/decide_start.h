@@ -1,6 +1,5 @@
 /* decide_start.h - start: a running, read-only replica, whatever the node was before. Stop: nothing running, whatever it takes. */
-#ifndef SYSTOLE_CORE_ACTION_DECIDE_START_H
-#define SYSTOLE_CORE_ACTION_DECIDE_START_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -8,5 +7,3 @@
 
 struct verdict decide_end(const struct facts *facts); /* of a server that was killed */
 struct verdict decide_stranger(const struct facts *facts);
-
-#endif

@@ -1,8 +1,5 @@
 /* decide_warning.h - the monitor's last word: which of all that is wrong an administrator is told. Pure. */
-#ifndef SYSTOLE_CORE_ACTION_DECIDE_WARNING_H
-#define SYSTOLE_CORE_ACTION_DECIDE_WARNING_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -58,5 +55,3 @@ bool server_has_failed(const struct facts *facts, const struct verdict *verdict)
 /* verdict: of decide_monitor(). A warning never makes a failure, and never hides one. */
 struct verdict decide_warning(const struct config *config, const struct facts *facts, const struct warnings *warnings,
 			      struct verdict verdict);
-
-#endif

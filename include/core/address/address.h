@@ -1,8 +1,6 @@
 /* address.h - what the agent ocf:systole:address is asked for, and what it decides by the network that it sees. Pure: nothing is looked at here. */
-#ifndef SYSTOLE_CORE_ADDRESS_ADDRESS_H
-#define SYSTOLE_CORE_ADDRESS_ADDRESS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -98,5 +96,3 @@ enum saying {
 	SAYING_ANSWER,	 /* the same as an answer, which some neighbours want; IPv4 only */
 	SAYING_ASK,	 /* who else has it? */
 };
-
-#endif

@@ -1,7 +1,6 @@
 /* address_agents.h - the resource agents that lead clients to a node, as XPath tests of a <primitive>. Distributions ship some of them
  * under other providers than heartbeat, so the type alone counts. */
-#ifndef SYSTOLE_CORE_ADDRESS_ADDRESS_AGENTS_H
-#define SYSTOLE_CORE_ADDRESS_ADDRESS_AGENTS_H
+#pragma once
 
 #define TYPE_AMONG(types) "(@class='ocf' and contains(' " types " ', concat(' ', @type, ' ')))"
 
@@ -23,5 +22,3 @@
 	"'dnsupdate')]/@value"
 /* Likewise its interface. */
 #define INTERFACE_VALUE "instance_attributes/nvpair[@name='nic' or @name='interface']/@value"
-
-#endif

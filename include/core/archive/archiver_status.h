@@ -1,9 +1,7 @@
 /* archiver_status.h - the status that a node's archiver leaves for the monitors, which never touch the archive's storage themselves.
  * Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_ARCHIVER_STATUS_H
-#define SYSTOLE_CORE_ARCHIVE_ARCHIVER_STATUS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -31,8 +29,7 @@ bool archiver_is_late(const struct config *config, const struct archiver_status 
 bool backup_is_too_old(const struct config *config, const struct archiver_status *status, uint64_t now_s);
 /* Returns -1, with a reason and a message, if the archiver is silent, a primary's archive is late or lacks a recent backup, or a replica's
  * round has failed; else 0. In its first archive_within in a role, only the backup counts. While no archiver is meant to run, nothing does. */
-int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err);
+[[nodiscard]] int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s,
+					struct error *err);
 /* Returns the parameter archive_within in seconds, raised to its minimum. The archiver runs two rounds in that time. */
 uint64_t archive_within_s(const struct config *config);
-
-#endif

@@ -1,8 +1,6 @@
 /* decide_archive.h - the archiver's decisions, in the order in which a round needs them. run/archive observes and acts. Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_DECIDE_ARCHIVE_H
-#define SYSTOLE_CORE_ARCHIVE_DECIDE_ARCHIVE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/archive/origin.h"
@@ -115,5 +113,3 @@ struct look_facts {
 	size_t names;	 /* in the newest history */
 };
 enum archive_look decide_archive_look(const struct look_facts *facts);
-
-#endif

@@ -1,8 +1,6 @@
 /* decide_monthly.h - which backups are kept as the monthly ones. Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_DECIDE_MONTHLY_H
-#define SYSTOLE_CORE_ARCHIVE_DECIDE_MONTHLY_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -15,5 +13,3 @@ struct monthly_candidate {
 /* Chooses one backup for each of the last `months` months of UTC that have any: the first that has not failed its verification, or the
  * first if all have. It does not ask what time it is, so a wrong clock or a long pause costs no backups. `all` has the oldest first. */
 void decide_monthly(struct monthly_candidate *all, size_t count, uint64_t months);
-
-#endif

@@ -1,8 +1,6 @@
 /* decide_retention.h - which backups the archive keeps. Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_DECIDE_RETENTION_H
-#define SYSTOLE_CORE_ARCHIVE_DECIDE_RETENTION_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -16,5 +14,3 @@ struct dated_backup {
  * history, as far back as `kept` nightly backups would reach. So do all from since_s on, and the last before it.
  * `all` has the oldest first. Neither count nor kept may be 0. */
 size_t decide_retention(struct dated_backup *all, size_t count, uint64_t kept, uint64_t since_s);
-
-#endif

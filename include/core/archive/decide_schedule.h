@@ -1,8 +1,6 @@
 /* decide_schedule.h - when an automatic backup is due, and which node takes it. Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_DECIDE_SCHEDULE_H
-#define SYSTOLE_CORE_ARCHIVE_DECIDE_SCHEDULE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Times are those of the local clock: seconds since 1970, plus the zone's offset at that time. */
@@ -31,5 +29,3 @@ bool decide_backup_turn(const struct turn_facts *facts);
 uint64_t backup_retry_s(uint64_t failures);
 /* Tells whether a new backup is to be verified: after a week, or after a failure. Times are those of backups; 0: none. */
 bool decide_verification(uint64_t verified_s, bool failed, uint64_t now_s);
-
-#endif

@@ -1,8 +1,6 @@
 /* effect.h - what a logged statement does to which tables. Pure. The text is untrusted. */
-#ifndef SYSTOLE_CORE_ARCHIVE_EFFECT_H
-#define SYSTOLE_CORE_ARCHIVE_EFFECT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/archive/sql_words.h"
@@ -42,5 +40,3 @@ struct effects effects_parse(const char *text, const char *schema);
 void effects_clear(struct effects *effects);
 /* Returns a kind as SQL says it, such as "DROP COLUMN". */
 const char *effect_name(enum effect_kind kind);
-
-#endif

@@ -1,9 +1,6 @@
 /* event_summary.h - describes the events of a binary log, for people who search for the moment to restore to. Pure. Statements are
  * untrusted text. */
-#ifndef SYSTOLE_CORE_ARCHIVE_EVENT_SUMMARY_H
-#define SYSTOLE_CORE_ARCHIVE_EVENT_SUMMARY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/binlog/binlog.h"
 
@@ -16,5 +13,3 @@ void event_summary_add(const struct binlog_event *event, struct strbuf *words);
 bool event_annotates(const struct binlog_event *event);
 /* Returns the text as one shortened line without control characters, safe for a terminal. The caller frees. */
 char *printable_line(const char *text, size_t length);
-
-#endif

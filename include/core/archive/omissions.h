@@ -1,8 +1,6 @@
 /* omissions.h - the tables whose rows a restore lacks, and the statements whose result depends on them. Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_OMISSIONS_H
-#define SYSTOLE_CORE_ARCHIVE_OMISSIONS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/archive/sql_words.h"
@@ -33,5 +31,3 @@ bool omissions_define(struct omissions *omissions, const char *schema, const cha
  * cause, and that table in *ret_changed, which the caller frees, and is "" for what a trigger or function changes. Otherwise NULL. */
 const struct omission *omissions_follow(struct omissions *omissions, const char *text, const char *schema, char **ret_changed);
 void omissions_clear(struct omissions *omissions);
-
-#endif

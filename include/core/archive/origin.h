@@ -1,6 +1,5 @@
 /* origin.h - why a history of the archive has begun. Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_ORIGIN_H
-#define SYSTOLE_CORE_ARCHIVE_ORIGIN_H
+#pragma once
 
 enum origin {
 	ORIGIN_FIRST = 0,
@@ -16,5 +15,3 @@ const char *origin_name(enum origin origin);
 enum origin origin_parse(const char *name);
 /* Returns an origin as a clause for messages, such as "the cluster was restored". */
 const char *origin_words(enum origin origin);
-
-#endif

@@ -1,9 +1,7 @@
 /* piece.h - the format of a piece of the archive. A piece is a binary log with whole transactions from one of the server's files, and a
  * header with its position in the history; see doc/reference/archive.md. Pure. Input is untrusted. */
-#ifndef SYSTOLE_CORE_ARCHIVE_PIECE_H
-#define SYSTOLE_CORE_ARCHIVE_PIECE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -53,5 +51,3 @@ struct piece_name {
 /* Returns the file name of a piece, NUMBER_TIME_FIRST..LAST_SUM.binlog[.zst]. The caller frees. */
 char *piece_name_format(const struct piece *piece, const struct piece_name *parts);
 bool piece_name_parse(const char *name, struct piece_name *ret);
-
-#endif

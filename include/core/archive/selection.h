@@ -2,10 +2,8 @@
  *
  * A table that is not skipped stays exact as long as none of its foreign keys refers to a skipped one, and no statement moves rows or names
  * between tables. Row events fire no triggers. */
-#ifndef SYSTOLE_CORE_ARCHIVE_SELECTION_H
-#define SYSTOLE_CORE_ARCHIVE_SELECTION_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/archive/sql_words.h"
@@ -26,5 +24,3 @@ bool selection_is_crossed(const struct selection *selection, const char *text, c
 char *selection_format(const struct selection *selection);
 struct selection selection_parse(const char *text);
 void selection_clear(struct selection *selection);
-
-#endif

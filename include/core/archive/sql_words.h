@@ -1,8 +1,5 @@
 /* sql_words.h - reads SQL text word by word, and the names of tables in it. Pure. The text is untrusted. */
-#ifndef SYSTOLE_CORE_ARCHIVE_SQL_WORDS_H
-#define SYSTOLE_CORE_ARCHIVE_SQL_WORDS_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/dialect/dialect_text.h"
 
@@ -27,5 +24,3 @@ bool table_matches(const struct table *table, const char *typed);
 char *table_quoted(const struct table *table);
 /* Returns the name as table_typed() reads it, with backquotes only where it needs them. The caller frees. */
 char *table_shown(const struct table *table);
-
-#endif

@@ -8,10 +8,8 @@
  * own, because released versions compute the sum from the fields that they know.
  *
  * Format 2 is a zstd file: each of the two lines is in a skippable frame, and the data is one frame between them. */
-#ifndef SYSTOLE_CORE_BACKUP_BACKUP_H
-#define SYSTOLE_CORE_BACKUP_BACKUP_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -69,5 +67,3 @@ char *backup_line_read(const uint8_t *bytes, size_t size, bool compressed);
 
 /* False for another kind of server, for one that is older than the one it was taken from, and for one that cannot read its redo log. */
 bool backup_fits(const struct backup *backup, const struct server_version *server);
-
-#endif

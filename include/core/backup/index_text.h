@@ -1,9 +1,7 @@
 /* index_text.h - the secondary indexes in what SHOW CREATE TABLE prints, so that they can be dropped and added again as they were.
  * It knows only plain B-trees of plain InnoDB tables, and says so for any other table. This module only reads text. */
-#ifndef SYSTOLE_CORE_BACKUP_INDEX_TEXT_H
-#define SYSTOLE_CORE_BACKUP_INDEX_TEXT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct plain_index {
@@ -25,5 +23,3 @@ struct plain_table {
 bool plain_table_parse(const char *definition, struct plain_table *ret);
 bool plain_table_has_index(const struct plain_table *table, const char *name);
 void plain_table_clear(struct plain_table *table);
-
-#endif

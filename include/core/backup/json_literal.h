@@ -3,10 +3,8 @@
  * Most documents are their own text. But JSON_OBJECT('at', NOW(), 'price', 1.50) stores a DATETIME and a DECIMAL, which come back from
  * the text as a string and a double. Such a document is built again from JSON_OBJECT(), JSON_ARRAY() and casts. Binary values in a
  * document cannot be built again: they become the strings that they print as. */
-#ifndef SYSTOLE_CORE_BACKUP_JSON_LITERAL_H
-#define SYSTOLE_CORE_BACKUP_JSON_LITERAL_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/str.h"
@@ -17,5 +15,3 @@
 
 /* Appends the expression for a value. Returns false, with a part of it appended, if a typed document is malformed. */
 bool json_literal_add(struct strbuf *out, const char *value, size_t length);
-
-#endif

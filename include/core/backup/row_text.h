@@ -3,10 +3,8 @@
  * What a server prints is often not what it stores: a FLOAT has six digits, text is converted to another character set, and an ENUM's
  * invalid value looks like its empty member. So each kind of column has an expression that reads all of a value, and a literal that stores
  * it again. The reading session must have character_set_results = NULL and the time zone UTC. This module only makes text. */
-#ifndef SYSTOLE_CORE_BACKUP_ROW_TEXT_H
-#define SYSTOLE_CORE_BACKUP_ROW_TEXT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/str.h"
@@ -40,5 +38,3 @@ char *column_default_correction(enum column_kind kind, const char *value, size_t
 /* Returns an expression for the moment, in UTC, that a generated column's expression converts by FROM_UNIXTIME() or UNIX_TIMESTAMP(). Returns
  * NULL if it calls neither. The caller frees. */
 char *generated_moment(const char *expression);
-
-#endif

@@ -1,10 +1,8 @@
 /* binlog.h - which transactions a binary or relay log holds as a whole, read from its bytes. Of MariaDB, and of MySQL without encryption
  * and anonymous transactions, which are recognised. Pure; hostile input; nothing behind what is damaged is believed, for no server gets past
  * it either. */
-#ifndef SYSTOLE_CORE_BINLOG_BINLOG_H
-#define SYSTOLE_CORE_BINLOG_BINLOG_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -76,5 +74,3 @@ bool binlog_statement(const struct binlog_event *event, const char **ret_text, s
 size_t binlog_head(const uint8_t *bytes, size_t size);
 /* What all files before this one hold; NULL: not seen. The caller frees. */
 struct gtid_set *binlog_previous(const struct binlog *binlog);
-
-#endif

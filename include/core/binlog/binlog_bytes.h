@@ -1,8 +1,6 @@
 /* binlog_bytes.h - how the servers lay out the events of a binary log, for those in core that read or write some. */
-#ifndef SYSTOLE_CORE_BINLOG_BINLOG_BYTES_H
-#define SYSTOLE_CORE_BINLOG_BINLOG_BYTES_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -74,5 +72,3 @@ static inline uint64_t number(const uint8_t *bytes, size_t count)
 bool binlog_tagged_read(const uint8_t *body, size_t length, struct binlog_gtid *ret);
 /* Returns the time of the original commit that a GTID event of MySQL 8 records, in seconds; 0 if it has none. */
 uint64_t binlog_commit_time(unsigned int type, const uint8_t *body, size_t length);
-
-#endif

@@ -1,8 +1,6 @@
 /* encrypted.h - what can be known of encrypted logs without their key. Pure; hostile input. */
-#ifndef SYSTOLE_CORE_BINLOG_ENCRYPTED_H
-#define SYSTOLE_CORE_BINLOG_ENCRYPTED_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -41,5 +39,3 @@ void sealed_event_take(struct sealed_end *end, const struct listed_event *event)
 /* Does what binlog_written() does, for a file that its server could list only up to `end`. A torn event cannot be told from other damage
  * here, so it returns `size` if more than a megabyte would be left out, zeros apart. */
 size_t sealed_written(const uint8_t *bytes, size_t size, const struct sealed_end *end);
-
-#endif

@@ -1,8 +1,6 @@
 /* event_writing.h - appends events of a binary log to a buffer. Pure. */
-#ifndef SYSTOLE_CORE_BINLOG_EVENT_WRITING_H
-#define SYSTOLE_CORE_BINLOG_EVENT_WRITING_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -16,5 +14,3 @@ void number_add(struct strbuf *out, uint64_t value, size_t count);
 void event_header_add(struct strbuf *out, uint32_t time_s, unsigned int type, uint32_t server, unsigned int flags);
 /* Ends the event that begins at the offset `from`: sets its length, and appends a checksum if asked to. */
 void event_finish(struct strbuf *out, size_t from, bool has_checksum);
-
-#endif

@@ -8,10 +8,8 @@
  * servers equal that diverged at the same number. What a position cannot show: server 1 wrote 0-1-11 and only a lost replica has it, the
  * others went on with 0-2-11, and later server 1 writes 0-1-13 there. The entry then reaches the lost replica's 0-1-11 although that
  * transaction is not in the chain; in strict mode the primary refuses to serve such a replica (1236), so it cannot go unnoticed. */
-#ifndef SYSTOLE_CORE_BINLOG_GTID_H
-#define SYSTOLE_CORE_BINLOG_GTID_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/str.h"
@@ -78,5 +76,3 @@ char *gtid_set_position(const struct gtid_set *set);
 /* Formats a set as the state of an empty binary log. MariaDB takes the last GTID that is listed for a domain as its newest, and refuses
  * replicas that are at another. The caller frees. */
 char *gtid_set_state(const struct gtid_set *set);
-
-#endif

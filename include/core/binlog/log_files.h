@@ -1,9 +1,6 @@
 /* log_files.h - where a server keeps the indexes of its logs, from the table of values that it prints for --help --verbose. Pure.
  * The server has resolved --log-basename, its host name and the order of its options there. */
-#ifndef SYSTOLE_CORE_BINLOG_LOG_FILES_H
-#define SYSTOLE_CORE_BINLOG_LOG_FILES_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/binlog/gtid.h"
 
@@ -23,5 +20,3 @@ struct log_owner {
 /* Returns false, and leaves *ret alone, if the text does not name both logs. The caller clears. */
 bool log_files_parse(const struct log_owner *server, const char *help, struct log_files *ret);
 void log_files_clear(struct log_files *files);
-
-#endif

@@ -1,8 +1,6 @@
 /* rows.h - reads the table maps and row events of a binary log, far enough to count rows and to read keys. Pure. Input is untrusted. */
-#ifndef SYSTOLE_CORE_BINLOG_ROWS_H
-#define SYSTOLE_CORE_BINLOG_ROWS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -50,5 +48,3 @@ bool row_key_read(const struct table_map *table, const uint8_t *present, uint64_
 		  struct row_key *ret);
 /* Reads a length-encoded integer of the servers' protocol, and advances *at. */
 bool packed_read(const uint8_t **at, const uint8_t *end, uint64_t *ret);
-
-#endif

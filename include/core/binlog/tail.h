@@ -1,7 +1,6 @@
 /* tail.h - what the last binary log of a crashed primary holds beyond what the new primary has: commits that nobody acknowledged. MySQL
  * would take them for its own in its recovery; cut off before, they are undone like any transaction that was under way. Pure. */
-#ifndef SYSTOLE_CORE_BINLOG_TAIL_H
-#define SYSTOLE_CORE_BINLOG_TAIL_H
+#pragma once
 
 #include <stddef.h>
 #include <stdint.h>
@@ -20,5 +19,3 @@ struct tail {
 
 /* bytes: the last file, all of it. held: what the new primary has. */
 void tail_find(const uint8_t *bytes, size_t size, const struct gtid_set *held, struct tail *ret);
-
-#endif

@@ -1,6 +1,5 @@
 /* chunk.h - the statement that reads a part of an index into the buffer pool. Pure. */
-#ifndef SYSTOLE_CORE_CACHE_CHUNK_H
-#define SYSTOLE_CORE_CACHE_CHUNK_H
+#pragma once
 
 #include "core/cache/hot_index.h"
 
@@ -20,5 +19,3 @@ struct index_key {
  * Each leaves its last key in user variables, so no value leaves the server. Unless the index has ended, it sets @reached to its number,
  * and @advanced to whether that key is a new one. Running a chunk again reads the same rows. The caller frees. */
 char *chunk_statement(const struct hot_index *index, const struct index_key *key, uint64_t number, uint64_t rows);
-
-#endif

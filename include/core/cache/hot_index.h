@@ -1,8 +1,6 @@
 /* hot_index.h - which indexes a primary reads, and how much of each a replica keeps in its buffer pool. Pure. */
-#ifndef SYSTOLE_CORE_CACHE_HOT_INDEX_H
-#define SYSTOLE_CORE_CACHE_HOT_INDEX_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -39,5 +37,3 @@ char *hot_indexes_age(struct hot_indexes *list, const char *history, uint64_t se
 /* Shares out a buffer pool of so many pages, and puts small shares first. */
 void hot_indexes_fit(struct hot_indexes *list, uint64_t pool_pages);
 void hot_indexes_clear(struct hot_indexes *list);
-
-#endif

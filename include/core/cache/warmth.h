@@ -1,6 +1,5 @@
 /* warmth.h - when a replica warms its buffer pool, and what it publishes about that. Pure. */
-#ifndef SYSTOLE_CORE_CACHE_WARMTH_H
-#define SYSTOLE_CORE_CACHE_WARMTH_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -35,5 +34,3 @@ bool warming_is_wanted(const struct config *config, const struct facts *facts);
 bool warming_is_permitted(const struct facts *facts);
 /* Returns what a published word means to an administrator, or NULL if there is nothing to say. The caller frees. */
 char *warmth_message(const char *node, const char *word);
-
-#endif

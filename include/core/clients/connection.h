@@ -1,6 +1,5 @@
 /* connection.h - clients' TCP connections to a virtual IP, and the datagrams in which nodes tell each other of them. Pure. */
-#ifndef SYSTOLE_CORE_CLIENTS_CONNECTION_H
-#define SYSTOLE_CORE_CLIENTS_CONNECTION_H
+#pragma once
 
 #include "core/address/address.h"
 
@@ -49,5 +48,3 @@ uint32_t datagram_sender(const char *name);
 size_t datagram_format(const struct datagram_header *header, const struct connection *items, size_t count, struct datagram *ret);
 /* Reads a datagram, and appends its connections. Returns false if any of it is invalid. */
 bool datagram_parse(const struct datagram *datagram, struct datagram_header *ret, struct connections *list);
-
-#endif

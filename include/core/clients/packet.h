@@ -1,6 +1,5 @@
 /* packet.h - the TCP packets that make a client notice that the virtual IP has moved. Pure. */
-#ifndef SYSTOLE_CORE_CLIENTS_PACKET_H
-#define SYSTOLE_CORE_CLIENTS_PACKET_H
+#pragma once
 
 #include "core/clients/connection.h"
 
@@ -19,5 +18,3 @@ struct packet {
 
 /* Makes a packet of a connection to the server's port. It never has a payload, other flags or other ports. */
 struct packet packet_make(enum packet_kind kind, const struct connection *connection, uint16_t port);
-
-#endif

@@ -1,8 +1,6 @@
 /* catalog.h - the tables that a pass goes through, how far it is, and how many rows its next chunk has. Pure. */
-#ifndef SYSTOLE_CORE_COMPARE_CATALOG_H
-#define SYSTOLE_CORE_COMPARE_CATALOG_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -44,5 +42,3 @@ struct chunk_cost {
 
 /* Returns the size of the next chunk, after one of `rows` rows was summed in `took_ms`. key_bytes: the length of a key's text. */
 uint64_t chunk_rows_next(struct chunk_cost *cost, uint64_t rows, uint64_t took_ms, size_t key_bytes, bool hurries);
-
-#endif

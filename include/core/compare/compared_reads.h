@@ -2,10 +2,8 @@
  *
  * A replica is warmed with what the primary's counters show as read. The servers cannot leave a session out of those counters, so the warmer
  * subtracts these reads. They are kept for the replicas too, because one of them will be the primary. */
-#ifndef SYSTOLE_CORE_COMPARE_COMPARED_READS_H
-#define SYSTOLE_CORE_COMPARE_COMPARED_READS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -55,5 +53,3 @@ void compared_reads_subtract(const struct compared_reads *reads, const char *add
 char *compared_reads_format(const struct compared_reads *reads);
 /* Replaces *newest by the reads in `text`, if those are valid and newer. `text` may be NULL. */
 void compared_reads_take_newer(struct compared_reads *newest, const char *text);
-
-#endif

@@ -3,10 +3,8 @@
  * The primary is right, because clients have read its rows. Replicas that agree with each other are no majority: one is often a copy of
  * the other, and a write with sql_log_bin=0 on the primary makes all of them lack it. For the same reason they prove nothing against a former
  * primary. */
-#ifndef SYSTOLE_CORE_COMPARE_DECIDE_DRIFT_H
-#define SYSTOLE_CORE_COMPARE_DECIDE_DRIFT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/compare/results.h"
@@ -34,5 +32,3 @@ bool results_admit_donor(const struct compare_results *results, const char *name
 /* Tells whether a pass is to begin, also in the place of one that runs. `ready` are the nodes that could take part now.
  * checked_at is the oldest of the last page checks of those nodes and of the reference. */
 bool pass_is_due(const struct compare_results *results, const char *const *ready, size_t count, uint64_t checked_at, uint64_t now);
-
-#endif

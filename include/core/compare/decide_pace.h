@@ -1,8 +1,6 @@
 /* decide_pace.h - when the background comparison may work, how long it rests, and for whom it waits. Pure. */
-#ifndef SYSTOLE_CORE_COMPARE_DECIDE_PACE_H
-#define SYSTOLE_CORE_COMPARE_DECIDE_PACE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/compare/step.h"
@@ -18,5 +16,3 @@ uint64_t pages_rest_ms(uint64_t took_ms, uint64_t processor_us, uint64_t bytes);
 /* Returns how long a pass waits for a node that cannot be compared for this cause, before it goes on without the node, or without the
  * table. `node` is NULL if it is not among the readable replicas now. is_last: no other replica takes part. */
 uint64_t compare_patience_ms(enum uncompared_cause cause, const struct peer_facts *node, bool is_last);
-
-#endif

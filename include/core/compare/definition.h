@@ -1,10 +1,8 @@
 /* definition.h - a table's definition as a server describes it, and what of two definitions differs. Pure.
  *
  * Equal tables are often printed differently, as after a dump or an upgrade. So only what is sure to matter counts as a difference. */
-#ifndef SYSTOLE_CORE_COMPARE_DEFINITION_H
-#define SYSTOLE_CORE_COMPARE_DEFINITION_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/binlog/gtid.h"
@@ -46,5 +44,3 @@ size_t definition_index_length(const struct definition *definition, size_t first
 char *definition_without_counter(const char *printed);
 /* Returns a clause about the node's table, such as "the index `k` is missing", or NULL if nothing differs. The caller frees. */
 char *definition_difference(const struct definition *reference, const struct definition *node);
-
-#endif

@@ -2,10 +2,8 @@
  *
  * A key is text: the values of its columns with commas between them, strings in hexadecimal. It comes from a server or a file, so it is
  * checked before it goes into a statement. The session must have the time zone UTC. Callers free what is returned. */
-#ifndef SYSTOLE_CORE_COMPARE_LAYOUT_H
-#define SYSTOLE_CORE_COMPARE_LAYOUT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -61,5 +59,3 @@ char *layout_sum_query(const struct layout *layout, const char *condition, bool 
 /* Rows: `found`, a key, LISTED_CHECKSUM_MARK and the row's checksum; of the first `rows` rows that meet the condition. */
 char *layout_list_query(const struct layout *layout, const char *condition, uint64_t rows);
 #define LISTED_CHECKSUM_MARK "="
-
-#endif

@@ -1,6 +1,5 @@
 /* queries.h - the statements of a comparison that are the same for each table, and what their answers and errors mean. Pure. */
-#ifndef SYSTOLE_CORE_COMPARE_QUERIES_H
-#define SYSTOLE_CORE_COMPARE_QUERIES_H
+#pragma once
 
 #include <stddef.h>
 
@@ -45,5 +44,3 @@ char *compare_query(const struct server_version *version, enum compare_query que
 enum uncompared_cause compare_cause_of_error(unsigned int number);
 /* Returns the set in an answer to QUERY_OWNED, which also names the sessions; NULL if it is none. The caller frees. */
 struct gtid_set *compare_owned_parse(const char *text);
-
-#endif

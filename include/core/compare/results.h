@@ -3,10 +3,8 @@
  * The results travel in a node attribute, and each node keeps a copy on its disk. A difference is a fact about a node's data: it ends only
  * with a later match, or with that data, and not because a copy is newer that never had it. The results name tables, and never
  * a key. All times are seconds since 1970, and 0 means never. */
-#ifndef SYSTOLE_CORE_COMPARE_RESULTS_H
-#define SYSTOLE_CORE_COMPARE_RESULTS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -128,5 +126,3 @@ bool results_parse(const char *text, struct compare_results *ret);
 /* Replaces *newest by the results in `text`, if those are valid and newer, and applies results_inherit() to the two. `text` may be NULL.
  * Call it for each node's ATTRIBUTE_COMPARED and ATTRIBUTE_COMPARED_BY_HAND. */
 void results_take_newer(struct compare_results *newest, const char *text);
-
-#endif

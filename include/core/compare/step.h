@@ -1,8 +1,6 @@
 /* step.h - where a comparison of rows stands, and what one step of it has shown of each node. Pure. */
-#ifndef SYSTOLE_CORE_COMPARE_STEP_H
-#define SYSTOLE_CORE_COMPARE_STEP_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -100,5 +98,3 @@ struct compare_step {
 };
 
 void compare_step_clear(struct compare_step *step);
-
-#endif

@@ -1,9 +1,7 @@
 /* suspects.h - the keys of rows that did not match in a look. A suspect proves nothing, since the servers were read at different moments.
  * Pure. */
-#ifndef SYSTOLE_CORE_COMPARE_SUSPECTS_H
-#define SYSTOLE_CORE_COMPARE_SUSPECTS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -40,5 +38,3 @@ uint64_t suspects_nodes(const struct suspects *suspects);
 /* Returns the nodes that have a suspect which is not hot. */
 uint64_t suspects_still_nodes(const struct suspects *suspects);
 void suspects_clear(struct suspects *suspects);
-
-#endif

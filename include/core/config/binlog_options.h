@@ -1,6 +1,5 @@
 /* binlog_options.h - the format of a server's binary logs, how long it keeps them, and what makes up for having them. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_BINLOG_OPTIONS_H
-#define SYSTOLE_CORE_CONFIG_BINLOG_OPTIONS_H
+#pragma once
 
 #include "core/config/options.h"
 
@@ -15,5 +14,3 @@ bool binlog_expiry_is_ours(const struct dialect *dialect, const struct user_opti
 /* The value of the dialect's expiry while no member is missing: the user's, or a default. NULL: the server never purges by
  * itself then, or what the options say is not understood. The caller frees. */
 char *binlog_expiry(const struct dialect *dialect, const struct user_options *options);
-
-#endif

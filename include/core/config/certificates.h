@@ -1,6 +1,5 @@
 /* certificates.h - the files in the directory of the parameter certificates, and when their end is near. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_CERTIFICATES_H
-#define SYSTOLE_CORE_CONFIG_CERTIFICATES_H
+#pragma once
 
 #include <stdint.h>
 
@@ -32,5 +31,3 @@ char *certificate_warning(uint64_t until_s, uint64_t now_s);
 
 /* Tells whether a text is a list of at most 4096 bytes of DNS names, wildcards and IP addresses, separated by blanks or commas. */
 bool certificate_names_valid(const char *list);
-
-#endif

@@ -1,8 +1,6 @@
 /* config.h - what the administrator asked for: the parameters as one table, and the typed result. Pure: the environment is handed in. */
-#ifndef SYSTOLE_CORE_CONFIG_CONFIG_H
-#define SYSTOLE_CORE_CONFIG_CONFIG_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -99,13 +97,13 @@ extern const size_t param_count;
 
 /* env: "NAME=value" strings, NULL at the end. Parameters are checked by themselves here, nothing of the host is looked at.
  * 0, or -1 with the parameter, the value and what would be right. */
-int config_load(char *const *env, struct config *ret, struct error *err);
+[[nodiscard]] int config_load(char *const *env, struct config *ret, struct error *err);
 /* The same for what runs already. What cannot be taken has the value of kept, an environment that was taken once; ret->doubt says what.
  * refused: why no server starts with what is given, so that all has its old value but the data directory and what needs no restart; NULL: one
  * does. */
-int config_load_over(char *const *env, char *const *kept, const char *refused, struct config *ret, struct error *err);
+[[nodiscard]] int config_load_over(char *const *env, char *const *kept, const char *refused, struct config *ret, struct error *err);
 /* -1: there is no election, for nobody is notified. */
-int config_check_notify(const struct config *config, struct error *err);
+[[nodiscard]] int config_check_notify(const struct config *config, struct error *err);
 void config_clear(struct config *config);
 
 /* k: how many other voters must have a commit before it is acknowledged; how many sets a promotion needs. doc/internals/protocol.md, rules 1 and 3.
@@ -124,5 +122,3 @@ bool path_is_remote(const char *path);
 #define BACKUP_AT_OFF UINT64_MAX
 /* Parses the parameter backup_at into seconds after midnight, or BACKUP_AT_OFF. NULL gives the default. */
 bool backup_time_parse(const char *text, uint64_t *ret_s);
-
-#endif

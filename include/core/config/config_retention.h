@@ -1,12 +1,9 @@
 /* config_retention.h - the least span of retention. It is no rule of config_load(), because a cluster that has less must go on. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_CONFIG_RETENTION_H
-#define SYSTOLE_CORE_CONFIG_CONFIG_RETENTION_H
+#pragma once
 
 #include <stdint.h>
 
 #include "base/error.h"
 
 /* Refuses a backups_kept_for of less than a day, which comes from a wrong unit. 0 passes. */
-int retention_span_check(uint64_t kept_s, struct error *err);
-
-#endif
+[[nodiscard]] int retention_span_check(uint64_t kept_s, struct error *err);

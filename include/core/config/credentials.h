@@ -1,8 +1,5 @@
 /* credentials.h - the accounts of the credentials file. Pure: its text is handed in. */
-#ifndef SYSTOLE_CORE_CONFIG_CREDENTIALS_H
-#define SYSTOLE_CORE_CONFIG_CREDENTIALS_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 
@@ -20,7 +17,7 @@ struct credentials {
 	char *doubt;		  /* which line the servers' own programs read otherwise, and what to write; NULL: none */
 };
 /* text: an option file with the sections [administration], [replication], [followers] and [site], each with user= and password=. */
-int credentials_parse(const char *path, const char *text, struct credentials *ret, struct error *err);
+[[nodiscard]] int credentials_parse(const char *path, const char *text, struct credentials *ret, struct error *err);
 /* Beside the credentials file while `systole passwords` is at work: the same with the new passwords. */
 #define CREDENTIALS_NEXT ".next"
 /* The file that the package installs. It is the default from two instances on, because a single one may run without accounts. */
@@ -36,6 +33,4 @@ char *credentials_renewed(const char *text, const char *administration, const ch
 void account_swap(struct account *account);
 void credentials_clear(struct credentials *credentials);
 /* 0, or -1 with the doubt: accounts that exist go on, and none is created before that is cleared up. */
-int credentials_certain(const struct credentials *credentials, struct error *err);
-
-#endif
+[[nodiscard]] int credentials_certain(const struct credentials *credentials, struct error *err);

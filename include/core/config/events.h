@@ -1,9 +1,7 @@
 /* events.h - which scheduled events are to run on a primary. Replication disables every event on a replica, whatever its status on
  * the primary, so the primary notes each status in a table. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_EVENTS_H
-#define SYSTOLE_CORE_CONFIG_EVENTS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -48,5 +46,3 @@ uint64_t event_note_time(const struct scheduled_event *event, uint64_t seen_s);
 enum event_status scheduler_to_note(enum scheduler configured, bool runs, bool has_events, enum event_status noted);
 /* Returns "user@host", or the "role@" of MariaDB, as quoted identifiers. The caller frees. */
 char *event_definer_quote(const char *definer);
-
-#endif

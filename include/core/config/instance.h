@@ -1,8 +1,6 @@
 /* instance.h - what Pacemaker says of an instance. */
-#ifndef SYSTOLE_CORE_CONFIG_INSTANCE_H
-#define SYSTOLE_CORE_CONFIG_INSTANCE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -32,7 +30,5 @@ struct instance {
 };
 
 /* Only the instance part, for stop with a configuration that is not valid. */
-int instance_load(char *const *env, struct instance *ret, struct error *err);
+[[nodiscard]] int instance_load(char *const *env, struct instance *ret, struct error *err);
 void instance_clear(struct instance *in);
-
-#endif

@@ -1,6 +1,5 @@
 /* metadata.h - an agent's description of itself: OCF 1.1 metadata and the manual page, made from its tables when it is built. */
-#ifndef SYSTOLE_CORE_CONFIG_METADATA_H
-#define SYSTOLE_CORE_CONFIG_METADATA_H
+#pragma once
 
 #include <stddef.h>
 
@@ -34,5 +33,3 @@ char *metadata_table(const struct agent_about *about); /* of the parameters, in 
 
 /* The XML of the agent that is run, as it was generated for this build. */
 extern const char metadata_text[];
-
-#endif

@@ -1,9 +1,7 @@
 /* options.h - the server options that the laws need: which the resource agent owns, which a user's file may not contradict, and the
  * command line that results. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_OPTIONS_H
-#define SYSTOLE_CORE_CONFIG_OPTIONS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error.h"
@@ -41,7 +39,8 @@ bool user_options_begin(const struct user_options *options, const char *prefix);
 const char *user_option_origin(const struct config *config, const struct user_options *options, const char *name);
 
 /* A sentence for the first option that contradicts the laws, as an error of this host's file. */
-int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options, struct error *err);
+[[nodiscard]] int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options,
+				     struct error *err);
 
 /* A sentence for a variable that somebody has set against the laws while the server runs, with what to do; NULL: it is as it should be, or no
  * matter of theirs. The caller frees. */
@@ -69,5 +68,3 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 /* Tells whether a server that runs with one command line needs a restart to get the other. */
 bool server_argv_is_outdated(char *const *running, char *const *wanted);
 void argv_free(char **argv);
-
-#endif

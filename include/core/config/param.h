@@ -1,8 +1,6 @@
 /* param.h - a parameter of an agent is one row of its table: from it come the typed value, the metadata and the manual page. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_PARAM_H
-#define SYSTOLE_CORE_CONFIG_PARAM_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error.h"
@@ -44,7 +42,7 @@ struct param {
 };
 /* Checks the value and stores it in the field, but for PARAM_SYSVARS, PARAM_HOSTS and PARAM_HOST, whose text core/config/config.c reads. 0, or -1 with
  * the parameter, the value and what would be right. */
-int param_parse(const struct param *param, const char *value, void *field, struct error *err);
+[[nodiscard]] int param_parse(const struct param *param, const char *value, void *field, struct error *err);
 int param_error(const struct param *param, const char *value, const char *wanted, struct error *err);
 
 /* The value of a variable in env, NULL when unset. Owned by env. */
@@ -52,5 +50,3 @@ const char *env_get(char *const *env, const char *name);
 
 /* Without control characters. */
 bool text_is_clean(const char *text);
-
-#endif

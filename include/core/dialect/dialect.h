@@ -1,9 +1,7 @@
 /* dialect.h - what differs between servers and their versions: statements, column names, option names, abilities. One table; nobody else
  * knows a statement's text. Pure. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/binlog/gtid.h"
@@ -363,5 +361,3 @@ struct statement_arg {
 	const char *name; /* without braces */
 	const char *text; /* quoted by quote() when the placeholder is {name}; put as it is for {name:raw} */
 };
-
-#endif

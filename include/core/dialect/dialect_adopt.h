@@ -1,6 +1,5 @@
 /* dialect_adopt.h - the statements of the dialect table for servers that Systole does not run, and which `systole adopt` looks at and takes over. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_ADOPT_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_ADOPT_H
+#pragma once
 
 /* MHA's manager holds that lock while it watches a primary. */
 #define ADOPT_OBSERVE(gtid_mode, replicates_itself)                                                                                      \
@@ -88,5 +87,3 @@
 	    [STATEMENT_ADOPT_PASSING] = MARIADB_WRITERS(                                                                              \
 		"(origin NOT IN " LOCAL_HOSTS " AND CONCAT(name, '@', origin) <> CURRENT_USER()) OR name IN (SELECT user FROM "       \
 		"information_schema.processlist WHERE id <> CONNECTION_ID() AND command IN ('Sleep', 'Query', 'Execute', 'Prepare'))")
-
-#endif

@@ -1,6 +1,5 @@
 /* dialect_archive.h - the statements of the dialect table for the archive, and for the scratch server that applies it. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
+#pragma once
 
 #define OF_TABLE "table_schema = {schema} AND table_name = {name}"
 #define FOREIGN_KEYS_DROP                                                                                        \
@@ -107,5 +106,3 @@
 	[STATEMENT_REPLAY_SOURCE] =                                                                                        \
 	    "CHANGE MASTER TO MASTER_HOST = 'archive.invalid', MASTER_USE_GTID = no, MASTER_LOG_FILE = 'archive.000000', " \
 	    "MASTER_LOG_POS = 4, RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4"
-
-#endif

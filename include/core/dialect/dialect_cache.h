@@ -1,6 +1,5 @@
 /* dialect_cache.h - the statements of the dialect table that warm a replica's buffer pool. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_CACHE_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_CACHE_H
+#pragma once
 
 #define CACHE_SIZE(counted)                                                                                                             \
 	[STATEMENT_CACHE_SIZE] = "SELECT @@innodb_page_size AS page_bytes, @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages, " \
@@ -50,5 +49,3 @@
 	"AND object_schema NOT IN ('mysql', 'sys', 'performance_schema', 'information_schema'))"
 #define CACHE_MYSQL_57 CACHE_COMMON, [STATEMENT_CACHE_READS] = INDEX_USAGE, CACHE_SIZE(INDEX_USAGE_COUNTED)
 #define CACHE_MYSQL_8011 [STATEMENT_CACHE_TABLE_READS] = INDEX_USAGE " AND object_schema = {schema} AND object_name = {table}"
-
-#endif

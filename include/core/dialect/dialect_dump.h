@@ -1,6 +1,5 @@
 /* dialect_dump.h - the statements of the dialect table by which rows are copied from one server to another. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_DUMP_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_DUMP_H
+#pragma once
 
 /* Text arrives as it is stored. The source waits for a target that loads slowly. */
 #define ROWS_READER                                                                                                     \
@@ -107,5 +106,3 @@
 			  [STATEMENT_ON_PRIMARY] = ON_PRIMARY("max_statement_time = 0, binlog_annotate_row_events = 0"),                 \
 			  [STATEMENT_DUMP_FILE_POSITION] = "SHOW STATUS LIKE 'Binlog\\_snapshot\\_%'",                                   \
 			  [STATEMENT_DUMP_POSITION] = "SELECT BINLOG_GTID_POS({file}, {position}) AS found"
-
-#endif

@@ -1,6 +1,5 @@
 /* dialect_events.h - the statements of the dialect table for scheduled events. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_EVENTS_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_EVENTS_H
+#pragma once
 
 #define EVENT_NAME "CONCAT('`', REPLACE(event_schema, '`', '``'), '`.`', REPLACE(event_name, '`', '``'), '`')"
 
@@ -32,5 +31,3 @@
 	    [STATEMENT_EVENTS_RUNNING] =                                                                               \
 		"SELECT GROUP_CONCAT(db, '.', name ORDER BY db, name SEPARATOR ', ') AS found FROM mysql.event WHERE " \
 		"status = 'ENABLED' AND @@GLOBAL.event_scheduler = 'ON'"
-
-#endif

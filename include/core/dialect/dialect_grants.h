@@ -1,6 +1,5 @@
 /* dialect_grants.h - what the agent's two accounts may do. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_GRANTS_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_GRANTS_H
+#pragma once
 
 #include <stddef.h>
 
@@ -11,5 +10,3 @@ const char *const *dialect_administration_grants(const struct dialect *dialect);
 const char *const *dialect_replication_grants(const struct dialect *dialect);
 /* The global privileges of such statements that the rows of STATEMENT_GRANTS do not have; NULL: none. The caller frees. */
 char *grants_missing(const char *const *wanted, char *const *shown, size_t count);
-
-#endif

@@ -1,8 +1,5 @@
 /* dialect_mark.h - how the statements of a comparison are told from those of clients. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_MARK_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_MARK_H
+#pragma once
 
 /* Stands before each of them. One that waits for a lock is no obstacle to a switchover. */
 #define COMPARE_MARK "/* systole compare */ "
-
-#endif

@@ -1,8 +1,6 @@
 /* dialect_text.h - the text on both sides of the table of dialects: a server's version is read, and a statement is filled in. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_TEXT_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_TEXT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/str.h"
@@ -23,5 +21,3 @@ void string_literal_add(struct strbuf *out, const char *introducer, const char *
 char *statement_limited(const struct dialect *dialect, const char *text, uint64_t limit_ms);
 /* Returns a running statement's text without the prefix by which MariaDB limits it. */
 const char *statement_unlimited(const char *text);
-
-#endif

@@ -1,8 +1,6 @@
 /* decide_proof.h - rule 18 of the protocol: whether the nodes of an election prove that no acknowledged commit is missing. Pure. */
-#ifndef SYSTOLE_CORE_ELECTION_DECIDE_PROOF_H
-#define SYSTOLE_CORE_ELECTION_DECIDE_PROOF_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -52,5 +50,3 @@ enum amnesia amnesia_cause(const struct facts *facts, const struct disk_evidence
 bool amnesia_is_provisional(const struct facts *facts, enum amnesia cause);
 /* Tells whether this node again holds all that it may have forgotten. caught_up: it holds a position that its primary had since then. */
 bool amnesia_is_over(const struct facts *facts, bool caught_up);
-
-#endif

@@ -1,6 +1,5 @@
 /* decide_reach.h - reaching the best: what the voters have reported in this round, compared with what the candidate holds. */
-#ifndef SYSTOLE_CORE_ELECTION_DECIDE_REACH_H
-#define SYSTOLE_CORE_ELECTION_DECIDE_REACH_H
+#pragma once
 
 #include <stdint.h>
 
@@ -19,5 +18,3 @@ struct verdict decide_bound(const struct config *config, const struct facts *fac
 struct verdict decide_first(const struct facts *facts);
 /* Rule 18: returns what the reports to this candidate prove. */
 enum proof proof_reported(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,6 +1,5 @@
 /* decide_record.h - the record (doc/internals/protocol.md, rules 5, 8, 9, 13): which one counts, who has stored it, and what follows from it for everybody. */
-#ifndef SYSTOLE_CORE_ELECTION_DECIDE_RECORD_H
-#define SYSTOLE_CORE_ELECTION_DECIDE_RECORD_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -15,5 +14,3 @@ struct verdict decide_linger(const struct config *config, const struct facts *fa
 /* Rule 7: tells whether clients could read commits on this candidate that an election without it would not find. Until its marker is
  * acknowledged, its record then says `alone`. */
 bool promotion_may_bind(const struct config *config, const struct facts *facts, const char *candidate, uint64_t data_epoch);
-
-#endif

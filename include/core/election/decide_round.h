@@ -1,10 +1,8 @@
 /* decide_round.h - the round in pre-promote (doc/internals/protocol.md, rules 2 to 6): every survivor stops receiving, promises, reports; the candidate reaches the
  * best and applies everything; the others attach to it, before anything is opened. A busy Pacemaker runs the notifications one after the other
  * (its load limit), so each waits for the others only a moment: what could not be done here, promote does, and the others attach after it. */
-#ifndef SYSTOLE_CORE_ELECTION_DECIDE_ROUND_H
-#define SYSTOLE_CORE_ELECTION_DECIDE_ROUND_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -28,5 +26,3 @@ bool round_awaits_applier(const struct config *config, const struct facts *facts
 bool round_settled(const struct config *config, const struct facts *facts);
 /* Above all that anybody is seen to have promised, recorded or written. */
 uint64_t facts_epoch_next(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,8 +1,5 @@
 /* decide_score.h - the promotion score: advice to Pacemaker, never a role. */
-#ifndef SYSTOLE_CORE_ELECTION_DECIDE_SCORE_H
-#define SYSTOLE_CORE_ELECTION_DECIDE_SCORE_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -34,5 +31,3 @@ bool score_is_due(const struct config *config, const struct facts *facts);
 bool round_lacks_reports(const struct config *config, const struct facts *facts);
 /* After a round, on the candidate: fewer nodes are up than must report, or it is broken. Pacemaker has chosen it before it knew that. */
 bool round_in_vain(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,6 +1,5 @@
 /* decide_switchover.h - before a planned switchover, on the node that is to take over: nothing has been touched yet, and the primary goes on if it is refused. */
-#ifndef SYSTOLE_CORE_ELECTION_DECIDE_SWITCHOVER_H
-#define SYSTOLE_CORE_ELECTION_DECIDE_SWITCHOVER_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -15,5 +14,3 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 char *switchover_choice(const char *target, uint64_t epoch);
 /* Returns why the target of a switchover leaves the role to the others after its election, or NULL. */
 const char *why_target_gives_back(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,6 +1,5 @@
 /* decide_witness.h - what a witness does in every action: it promises epochs, and shows the newest record. Pure. */
-#ifndef SYSTOLE_CORE_ELECTION_DECIDE_WITNESS_H
-#define SYSTOLE_CORE_ELECTION_DECIDE_WITNESS_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -13,5 +12,3 @@
 struct verdict decide_witness(const struct config *config, const struct facts *facts);
 /* Tells whether the primary has lost its replica, and is about to ask the witness to confirm that. */
 bool witness_is_needed_soon(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,9 +1,7 @@
 /* facts.h - everything that an action may know when it decides: what was seen, never what was concluded. UNKNOWN is the zero value of
  * every field that is observed. Pure; a set of facts can be written as one line and read back, which is what tests/golden is made of. */
-#ifndef SYSTOLE_CORE_FACTS_FACTS_H
-#define SYSTOLE_CORE_FACTS_FACTS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -404,7 +402,7 @@ const struct peer_facts *facts_find(const struct facts *facts, const char *name)
 /* "server.state=up server.writable=no node2.role=primary ...": fields that are UNKNOWN, 0 or NULL are left out. */
 char *facts_format(const struct facts *facts);
 /* flavour: of the sets. The caller clears; on an error the sentence names the field. */
-int facts_parse(const char *line, enum gtid_flavour flavour, struct facts *ret, struct error *err);
+[[nodiscard]] int facts_parse(const char *line, enum gtid_flavour flavour, struct facts *ret, struct error *err);
 
 /* Of the sets that are known; UNKNOWN: there is none. */
 enum gtid_flavour facts_flavour(const struct facts *facts);
@@ -430,5 +428,3 @@ struct gtid_set *server_held(const struct server_facts *server);
 enum tri server_drained(const struct server_facts *server);
 /* How many transactions it has received and not executed; 0 also when that is not known, see server_drained(). */
 uint64_t server_left(const struct server_facts *server);
-
-#endif

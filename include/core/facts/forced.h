@@ -1,8 +1,6 @@
 /* forced.h - the epochs of a cluster whose quorum was forced, and the row of systole.mark that tells a lost node of it. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_FORCED_H
-#define SYSTOLE_CORE_FACTS_FORCED_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Returns the epoch at which survivors go on whose highest is `known`. It is beyond all elections that the lost nodes can have held. */
@@ -14,5 +12,3 @@ char *forced_reason(uint64_t cluster);
 /* Returns whether a row of systole.mark proves that this cluster has gone on without a node whose highest epoch is `known`.
  * `cluster` is 0 on a node that was lost in its first half minute, before it had stored the identity. The row of any cluster counts then. */
 bool forced_without(uint64_t cluster, uint64_t known, uint64_t row_epoch, const char *row_reason);
-
-#endif

@@ -1,9 +1,7 @@
 /* generation.h - when a primary's history is rewritten, GTIDs no longer say who has what. The primary then begins a new generation,
  * which only a copy of its data hands on. doc/internals/protocol-changes.md, rule 15. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_GENERATION_H
-#define SYSTOLE_CORE_FACTS_GENERATION_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/binlog/gtid.h"
@@ -29,5 +27,3 @@ const char *why_outdated(const struct facts *facts);
 bool peer_is_outdated(const struct facts *facts, const struct peer_facts *peer);
 
 #define OUTDATED "its GTIDs cannot be compared since a RESET MASTER or a dump"
-
-#endif

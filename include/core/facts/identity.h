@@ -1,8 +1,6 @@
 /* identity.h - the numbers that tell one database, and one cluster, from all others. doc/internals/protocol-changes.md, rule 16. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_IDENTITY_H
-#define SYSTOLE_CORE_FACTS_IDENTITY_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A number is 0 where there is none. */
@@ -24,5 +22,3 @@ char *identity_field(const struct identity *identity);
 bool identity_equal(const struct identity *a, const struct identity *b);
 /* Tells whether two of the numbers are both known, and not the same. */
 bool identity_conflicts(uint64_t a, uint64_t b);
-
-#endif

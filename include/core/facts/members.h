@@ -1,8 +1,6 @@
 /* members.h - which nodes are voters, and how many there should be. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_MEMBERS_H
-#define SYSTOLE_CORE_FACTS_MEMBERS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -27,5 +25,3 @@ uint64_t facts_database_voters(const struct config *config, const struct facts *
 uint64_t facts_members(const struct config *config, const struct facts *facts);
 /* Voters that are there, and that the newest record does not name: what was acknowledged before it may be on none of them. */
 uint64_t facts_unnamed(const struct config *config, const struct facts *facts);
-
-#endif

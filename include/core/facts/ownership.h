@@ -1,8 +1,5 @@
 /* ownership.h - whether a node's data and state are this cluster's. doc/internals/protocol-changes.md, rule 16. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_OWNERSHIP_H
-#define SYSTOLE_CORE_FACTS_OWNERSHIP_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
@@ -34,5 +31,3 @@ struct identity ownership_identity_wanted(const struct facts *facts);
 void ownership_filter_peers(struct facts *facts);
 /* Returns the running primary that shows this node's stored state to be another cluster's, or NULL. It needs unfiltered peers. */
 const struct peer_facts *ownership_state_disproved(const struct facts *facts);
-
-#endif

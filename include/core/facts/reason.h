@@ -1,6 +1,5 @@
 /* reason.h - why something is not well. Code and scripts go by these; sentences are for people, and may change. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_REASON_H
-#define SYSTOLE_CORE_FACTS_REASON_H
+#pragma once
 
 enum reason {
 	REASON_NONE = 0, /* all is well, or an agent of another version has said it */
@@ -125,5 +124,3 @@ enum severity reason_severity(enum reason reason);
 const char *severity_name(enum severity severity);
 /* The list of doc/reference/messages.md. The caller frees. */
 char *reasons_manual(void);
-
-#endif

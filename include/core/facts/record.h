@@ -1,9 +1,7 @@
 /* record.h - the record of doc/internals/protocol.md: who is the primary in which epoch, and whether it takes writes alone. Every node keeps the
  * newest that it has seen, on disk; the CIB carries a copy. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_RECORD_H
-#define SYSTOLE_CORE_FACTS_RECORD_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/parse.h"
@@ -64,5 +62,3 @@ uint64_t record_named_count(const struct record *record);
 bool record_names(const struct record *record, const char *node);
 /* Once. False when it does not fit, or is no name that can stand in a list. */
 bool record_name(struct record *record, const char *node);
-
-#endif

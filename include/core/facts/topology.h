@@ -1,8 +1,5 @@
 /* topology.h - who the primary is, and from whom this node is to replicate. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_TOPOLOGY_H
-#define SYSTOLE_CORE_FACTS_TOPOLOGY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -35,5 +32,3 @@ bool facts_leaf(const struct facts *facts);
 /* Its server has the delay that a leaf is to have; one that is yet to acknowledge has none. */
 bool facts_delays_rightly(const struct facts *facts);
 bool facts_lone(const struct config *config); /* one instance only: no cluster to ask */
-
-#endif

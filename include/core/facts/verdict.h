@@ -1,8 +1,6 @@
 /* verdict.h - what a decision gives: the next step, what must be looked at first, or the end with its code and reason. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_VERDICT_H
-#define SYSTOLE_CORE_FACTS_VERDICT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -149,5 +147,3 @@ struct verdict verdict_target(enum step step, const char *target, const char *fm
 #define KILLED_NOT_ENDED "the server was killed, but its process cannot exit until its disk answers"
 #define KILLED_TO_CLOSE "the server could not be made read-only, so it was killed; it comes back as a replica"
 #define ATTRIBUTES_UNREADABLE "the other nodes' attributes cannot be read"
-
-#endif

@@ -1,8 +1,6 @@
 /* votes.h - who votes, how many must acknowledge or report, and which record counts. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_VOTES_H
-#define SYSTOLE_CORE_FACTS_VOTES_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -52,5 +50,3 @@ bool may_have_forgotten(const struct config *config, const struct facts *facts);
 /* The highest promise of so many others that one of them has taken part in whatever this node has forgotten; 0: they are not there. One that
  * was fenced counts: then a primary that was cut off would have been, too. */
 uint64_t promise_of_others(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,8 +1,6 @@
 /* witness.h - rule 17 of the protocol: which node is the witness, and when its vote counts. Pure. */
-#ifndef SYSTOLE_CORE_FACTS_WITNESS_H
-#define SYSTOLE_CORE_FACTS_WITNESS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -41,5 +39,3 @@ bool witness_is_unrecorded(const struct config *config, const struct facts *fact
 const struct peer_facts *witness_newcomer(const struct config *config, const struct facts *facts);
 /* Adds the witness to the voters of a record that follows an acknowledged marker, when it may be named. */
 bool witness_name(const struct config *config, const struct facts *facts, struct record *record);
-
-#endif

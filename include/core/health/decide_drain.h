@@ -1,9 +1,6 @@
 /* decide_drain.h - between an election and the first write stands what the candidate has received and not applied: what holds that up, how long it will take, and
  * whether another node would be there sooner. */
-#ifndef SYSTOLE_CORE_HEALTH_DECIDE_DRAIN_H
-#define SYSTOLE_CORE_HEALTH_DECIDE_DRAIN_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -25,5 +22,3 @@ bool server_needs_long(const struct server_facts *server);
 bool server_stands_still(const struct server_facts *server);
 /* Another node that holds all that this candidate holds, and will have applied it so much sooner that a second election pays; NULL: none. */
 const struct peer_facts *facts_ready_sooner(const struct config *config, const struct facts *facts);
-
-#endif

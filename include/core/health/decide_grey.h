@@ -1,8 +1,5 @@
 /* decide_grey.h - half dead: a server that answers, and ends no commit; a disk that takes no write. Busy is not dead: what a load can look like moves nothing. */
-#ifndef SYSTOLE_CORE_HEALTH_DECIDE_GREY_H
-#define SYSTOLE_CORE_HEALTH_DECIDE_GREY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/config/config.h"
@@ -38,5 +35,3 @@ struct verdict decide_disk_of_replica(const struct facts *facts);
 
 /* Tells whether a write of the agent's on this primary would end soon. */
 bool facts_commits_flow(const struct facts *facts);
-
-#endif

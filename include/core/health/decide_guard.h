@@ -1,8 +1,6 @@
 /* decide_guard.h - what the guard does when its node drops out of the cluster: the mildest act that bounds stale reads. Pure. */
-#ifndef SYSTOLE_CORE_HEALTH_DECIDE_GUARD_H
-#define SYSTOLE_CORE_HEALTH_DECIDE_GUARD_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/facts/facts.h"
@@ -69,5 +67,3 @@ bool primary_is_the_only_one(const struct guard_facts *facts);
 const char *why_not_in_cluster(const struct guard_facts *facts);
 /* Decides whether clients may reach the local server, and whether that server or Pacemaker must be killed. */
 struct guard_verdict decide_guard(const struct guard_facts *facts);
-
-#endif

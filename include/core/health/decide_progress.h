@@ -1,9 +1,7 @@
 /* decide_progress.h - judges by the result whether writes end and a replica catches up, whatever the cause. It only reports: no score
  * and no role depends on it. Pure. */
-#ifndef SYSTOLE_CORE_HEALTH_DECIDE_PROGRESS_H
-#define SYSTOLE_CORE_HEALTH_DECIDE_PROGRESS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/facts/facts.h"
@@ -54,5 +52,3 @@ struct verdict decide_distance(const struct facts *facts, const struct distance 
 
 /* Returns what to say of a stall: the monitor's message if that names a cause, and otherwise the stall's own. */
 struct verdict stall_explained(const struct verdict *monitored, const struct verdict *stall);
-
-#endif

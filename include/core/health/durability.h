@@ -1,9 +1,6 @@
 /* durability.h - what the parameter durability means in a cluster, and when a primary may run without replicas. The agent and the command
  * both ask here. Pure. */
-#ifndef SYSTOLE_CORE_HEALTH_DURABILITY_H
-#define SYSTOLE_CORE_HEALTH_DURABILITY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -22,5 +19,3 @@ enum waiver durability_waiver_at_promotion(const struct config *config, const st
 bool durability_allows_alone(const struct config *config, const struct facts *facts, enum waiver waiver);
 /* Tells whether the present primary's commits wait for as long as its replicas are missing. */
 bool durability_insists(const struct config *config, const struct facts *facts);
-
-#endif

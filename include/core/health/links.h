@@ -1,8 +1,6 @@
 /* links.h - which of Corosync's links are down or lose packets, by the counters of its pings. Pure. */
-#ifndef SYSTOLE_CORE_HEALTH_LINKS_H
-#define SYSTOLE_CORE_HEALTH_LINKS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {
@@ -23,5 +21,3 @@ struct links {
 /* Takes the next sample, which is what corosync-cmapctl prints of `nodelist` and of knet's `statistics`. Returns a message about the bad
  * links of the node `self`, or "". A node that no link reaches may be off, so it is named only if the membership `flaps`. The caller frees. */
 char *links_judge(struct links *links, const char *nodelist, const char *statistics, const char *self, bool flaps);
-
-#endif

@@ -1,8 +1,6 @@
 /* sessions.h - a server's sessions: which of them write, which wait for a lock, and which is at the head of that queue. Pure. */
-#ifndef SYSTOLE_CORE_HEALTH_SESSIONS_H
-#define SYSTOLE_CORE_HEALTH_SESSIONS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -57,5 +55,3 @@ struct pending sessions_pending(const struct sessions *sessions);
 char *sessions_head(const struct sessions *sessions, uint64_t queue_s);
 /* Returns that text for any session. The caller frees. */
 char *session_name(const struct session *session, const char *addition);
-
-#endif

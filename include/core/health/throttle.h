@@ -1,8 +1,6 @@
 /* throttle.h - how much a primary's commits are slowed, so that a failover never has much to apply. Pure. */
-#ifndef SYSTOLE_CORE_HEALTH_THROTTLE_H
-#define SYSTOLE_CORE_HEALTH_THROTTLE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -47,5 +45,3 @@ bool pace_due(const struct pace *before, uint64_t now_ms, uint64_t written, uint
 void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms);
 /* Whether commits are to be slowed for this one, which is to take over: it has more than a moment's worth, and can be rid of that in left_ms. */
 bool pace_awaits(const struct pace_replica *successor, uint64_t left_ms);
-
-#endif

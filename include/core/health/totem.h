@@ -1,8 +1,6 @@
 /* totem.h - reads timeouts and votes from what Corosync's tools print. Pure. */
-#ifndef SYSTOLE_CORE_HEALTH_TOTEM_H
-#define SYSTOLE_CORE_HEALTH_TOTEM_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -35,5 +33,3 @@ struct quorum_votes {
 struct quorum_votes quorum_votes_parse(const char *status);
 /* Tells whether the output of `corosync-quorumtool -s` shows that the members have too few votes without this node. */
 bool quorum_needs_node(const char *status, const char *node);
-
-#endif

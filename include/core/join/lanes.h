@@ -1,8 +1,7 @@
 /* lanes.h - writes a round as a few transactions for a relay log. Each is a lane: one statement with all rows of some groups of tables,
  * or parts of tables. Within those the rows keep their order. Lanes share no row, so a server's appliers take them at once. They carry
  * the GTIDs of the round's last transactions. Pure. */
-#ifndef SYSTOLE_CORE_JOIN_LANES_H
-#define SYSTOLE_CORE_JOIN_LANES_H
+#pragma once
 
 #include "core/join/round.h"
 
@@ -18,5 +17,3 @@ struct lanes {
  * MariaDB must not apply them optimistically, and tells a round from the next by its `serial`. */
 struct lanes lanes_make(const struct round *round, size_t most, uint32_t serial);
 void lanes_clear(struct lanes *lanes);
-
-#endif

@@ -1,7 +1,6 @@
 /* net_changes.h - replaces all changes that a round makes to one row by their result. A hot row is then written once in a round, and not
  * thousands of times. Pure. Rows are untrusted. */
-#ifndef SYSTOLE_CORE_JOIN_NET_CHANGES_H
-#define SYSTOLE_CORE_JOIN_NET_CHANGES_H
+#pragma once
 
 #include "core/join/round.h"
 
@@ -9,5 +8,3 @@
  * A table keeps its changes if one of them lacks a column, changes a key, or cannot follow the one before. No transaction can be offered
  * to the round afterwards. */
 void round_net_changes(struct round *round, size_t parts);
-
-#endif

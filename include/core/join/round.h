@@ -1,9 +1,7 @@
 /* round.h - collects the row changes of consecutive transactions, so that lanes.h can write them as a few large ones. It takes only what
  * it fully understands: rows of plain InnoDB tables, logged with all checks on. Pure. Events are untrusted. */
-#ifndef SYSTOLE_CORE_JOIN_ROUND_H
-#define SYSTOLE_CORE_JOIN_ROUND_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -82,5 +80,3 @@ struct round_change *round_change_add(struct round *round);
 bool round_is_full(const struct round *round);
 /* Forgets all transactions. The round can be used again. */
 void round_clear(struct round *round);
-
-#endif

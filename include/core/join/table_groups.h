@@ -1,8 +1,6 @@
 /* table_groups.h - a server's tables, grouped by their foreign keys. Rows of different groups can be applied in any order. Pure. */
-#ifndef SYSTOLE_CORE_JOIN_TABLE_GROUPS_H
-#define SYSTOLE_CORE_JOIN_TABLE_GROUPS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -37,5 +35,3 @@ void table_groups_link(struct table_groups *groups, struct grouped_table *child,
  * tables are one group: the server may know the missing table by another spelling. */
 void table_groups_settle(struct table_groups *groups);
 void table_groups_clear(struct table_groups *groups);
-
-#endif

@@ -1,7 +1,6 @@
 /* object_findings.h - what a comparison of objects has found of a node: in words, with the statements that would end it, and as the
  * summary in a node attribute. Pure. No text here has a hash, a value or a body. */
-#ifndef SYSTOLE_CORE_OBJECTS_OBJECT_FINDINGS_H
-#define SYSTOLE_CORE_OBJECTS_OBJECT_FINDINGS_H
+#pragma once
 
 #include <stddef.h>
 #include <stdint.h>
@@ -49,5 +48,3 @@ char *objects_summary_format(uint64_t at, const char *reference, const struct ob
 /* Replaces *newest by the summary in `text`, if that is valid and not older. `text` may be NULL. */
 void objects_summary_take_newer(struct objects_summary *newest, const char *text);
 void objects_summary_clear(struct objects_summary *summary);
-
-#endif

@@ -1,10 +1,8 @@
 /* object_list.h - the objects of a server as digests, and which of them differ between two servers. Pure.
  *
  * A digest may be that of a password's hash, so it never leaves the process. */
-#ifndef SYSTOLE_CORE_OBJECTS_OBJECT_LIST_H
-#define SYSTOLE_CORE_OBJECTS_OBJECT_LIST_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -40,5 +38,3 @@ void object_list_clear(struct object_list *list);
 
 /* Tells whether two items are about the same object. */
 bool object_is_same(const struct object *one, const struct object *other);
-
-#endif

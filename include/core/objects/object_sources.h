@@ -3,10 +3,7 @@
  * Each row has the columns object_kind (as in SHOW CREATE), object_home (a schema, or an account's host) and object_name. All further
  * columns describe that object. Those whose name begins with "printed" are texts for printed_reduced(). No query opens a table of the
  * user's, except a sequence. */
-#ifndef SYSTOLE_CORE_OBJECTS_OBJECT_SOURCES_H
-#define SYSTOLE_CORE_OBJECTS_OBJECT_SOURCES_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/dialect/dialect.h"
 
@@ -57,5 +54,3 @@ char *object_group_counters(enum object_group group);
 	"REGEXP '^[[:space:]]*(/[*][^/]*[*]/[[:space:]]*)*(/[*]![0-9]* *)?(ALTER|CREATE|DROP|GRANT|RENAME|REVOKE|TRUNCATE)'"
 /* found: changes with each password that is set in a new second. MariaDB has no counter for SET PASSWORD. */
 #define OBJECTS_PASSWORDS_SET "SELECT SUM(CRC32(priv)) AS found FROM mysql.global_priv"
-
-#endif

@@ -2,8 +2,7 @@
  *
  * A page passes if any checksum that MariaDB or MySQL has ever written for it is right. Which one a server would insist on does not matter:
  * damage makes none of them right. */
-#ifndef SYSTOLE_CORE_PAGES_PAGE_H
-#define SYSTOLE_CORE_PAGES_PAGE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/pages/crc32c.h"
@@ -45,5 +44,3 @@ bool page_is_doublewrite(const struct page *page, const struct page *list);
 /* Tells whether a wrong page looks like a write that a crash has interrupted, and that the server has yet to repeat: its two ends are of
  * different writes, and one of these was after the checkpoint. A compressed page has no end that would tell, so it may always be. */
 bool page_awaits_rewrite(const struct page *page, uint64_t checkpoint_lsn, uint64_t current_lsn);
-
-#endif

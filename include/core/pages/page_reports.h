@@ -2,8 +2,7 @@
  *
  * A client can write any text into that log, as the name of a user for one. So a report is only a number, which says where to look in each
  * file. No name is taken from the log: MySQL gives none anyway. */
-#ifndef SYSTOLE_CORE_PAGES_PAGE_REPORTS_H
-#define SYSTOLE_CORE_PAGES_PAGE_REPORTS_H
+#pragma once
 
 #include <stddef.h>
 #include <stdint.h>
@@ -19,5 +18,3 @@ struct page_reports {
 void page_reports_find(const char *log, struct page_reports *reports);
 /* Returns lines in which page_reports_find() finds the same pages. The caller frees. */
 char *page_reports_format(const struct page_reports *reports);
-
-#endif

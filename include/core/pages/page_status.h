@@ -1,8 +1,6 @@
 /* page_status.h - what a node knows of the pages of its data files, and its text in the attribute systole-%:pages. Pure. */
-#ifndef SYSTOLE_CORE_PAGES_PAGE_STATUS_H
-#define SYSTOLE_CORE_PAGES_PAGE_STATUS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum pages_state {
@@ -70,5 +68,3 @@ const char *pages_state_word(enum pages_state state);
 const char *page_skip_word(enum page_skip why);
 /* Returns the end of a sentence about a file, such as "it is compressed". */
 const char *page_skip_text(enum page_skip why);
-
-#endif

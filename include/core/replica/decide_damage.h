@@ -1,8 +1,7 @@
 /* decide_damage.h - what becomes of a node that has a damaged page. Pure.
  *
  * A replica is rebuilt. A primary hands over to a replica that is whole, and is a replica then. Without such a node, nothing is done. */
-#ifndef SYSTOLE_CORE_REPLICA_DECIDE_DAMAGE_H
-#define SYSTOLE_CORE_REPLICA_DECIDE_DAMAGE_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -23,5 +22,3 @@ bool damage_needs_a_person(const struct config *config, const struct facts *fact
 struct verdict decide_damage(const struct config *config, const struct facts *facts);
 /* Says that a node of any role is damaged, and what it waits for. */
 struct verdict say_damaged(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,8 +1,5 @@
 /* decide_follow.h - how a replica comes to follow the primary, or why it must not. */
-#ifndef SYSTOLE_CORE_REPLICA_DECIDE_FOLLOW_H
-#define SYSTOLE_CORE_REPLICA_DECIDE_FOLLOW_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -23,5 +20,3 @@ bool facts_fill_possible(const struct config *config, const struct facts *facts)
 bool facts_fill_needless(const struct facts *facts, const struct verdict *verdict);
 /* A replica that follows the primary: whether somebody has written to it all the same. STEP_NONE: no, or that cannot be told now. */
 struct verdict decide_errant(const struct config *config, const struct facts *facts);
-
-#endif

@@ -1,8 +1,5 @@
 /* decide_follower.h - a server outside of the cluster that is to replicate from the primary, and cannot by the virtual IP: whether it is pointed here. */
-#ifndef SYSTOLE_CORE_REPLICA_DECIDE_FOLLOWER_H
-#define SYSTOLE_CORE_REPLICA_DECIDE_FOLLOWER_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
@@ -11,5 +8,3 @@
  * given. STEP_WAIT: the primary is to be asked again. OCF_SUCCESS: it replicates from there already. Else why it is left alone.
  * diverged_twice: as in struct facts. */
 struct verdict decide_follower(const struct server_facts *follower, const struct peer_facts *primary, bool diverged_twice);
-
-#endif

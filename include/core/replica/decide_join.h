@@ -1,8 +1,5 @@
 /* decide_join.h - whether a node may become a replica with the data that it has, or must be provisioned first. Pure. */
-#ifndef SYSTOLE_CORE_REPLICA_DECIDE_JOIN_H
-#define SYSTOLE_CORE_REPLICA_DECIDE_JOIN_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -59,5 +56,3 @@ struct verdict decide_unsent(const struct config *config, const struct facts *fa
 bool server_lacks_trust(const struct server_facts *server);
 /* Tells whether an election should start such an applier again before it calls the node broken. */
 bool applier_retry_is_due(const struct facts *facts);
-
-#endif

@@ -1,7 +1,6 @@
 /* decide_site.h - a second cluster elsewhere has the same data (parameter other_site). While this one has no primary, its nodes replicate from there and
  * acknowledge nothing: so they are as ready for an election as ever, when a ticket or an operator allows one. */
-#ifndef SYSTOLE_CORE_REPLICA_DECIDE_SITE_H
-#define SYSTOLE_CORE_REPLICA_DECIDE_SITE_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -43,5 +42,3 @@ uint64_t site_grant_parse(const char *recorded, const char *granted);
 /* Tells whether a grant that had a primary in `grant_epoch` (0: never) is void for an election of `epoch`. A grant holds for one term: the
  * other site has been active since, so it was revoked, and only a merged CIB has it. */
 bool site_grant_is_void(uint64_t grant_epoch, uint64_t epoch);
-
-#endif

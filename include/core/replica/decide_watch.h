@@ -1,9 +1,7 @@
 /* decide_watch.h - judges whether clients should be sent to a server while no monitor runs. It knows only what that server says of itself,
  * so it can take away what the last monitor has allowed, and allows nothing that this monitor has refused. Pure. */
-#ifndef SYSTOLE_CORE_REPLICA_DECIDE_WATCH_H
-#define SYSTOLE_CORE_REPLICA_DECIDE_WATCH_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -29,5 +27,3 @@ struct watch_result decide_watch(const struct config *config, const struct facts
 char *watch_result_format(const struct watch_result *result);
 /* Parses such a text, which may be NULL. What is missing or malformed is UNKNOWN. */
 struct watch_result watch_result_parse(const char *text);
-
-#endif

@@ -1,9 +1,7 @@
 /* difference.h - compares a replica with its primary, and says how the two differ. It only looks: decide_join.h says what is done about a
  * difference, and standing.h what the replica may do meanwhile. Pure. */
-#ifndef SYSTOLE_CORE_REPLICA_DIFFERENCE_H
-#define SYSTOLE_CORE_REPLICA_DIFFERENCE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/binlog/gtid.h"
@@ -66,5 +64,3 @@ bool replicates_from(const struct facts *facts, const struct peer_facts *source)
 bool follows(const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *source);
 /* A leaf's source must have what the leaf has, and what comes next; else it would be refused there. */
 bool source_serves(const struct facts *facts, const struct peer_facts *source, const struct gtid_set *held);
-
-#endif

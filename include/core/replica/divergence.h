@@ -1,8 +1,5 @@
 /* divergence.h - what the cause of a rebuild says about the rows that are replaced. Pure. */
-#ifndef SYSTOLE_CORE_REPLICA_DIVERGENCE_H
-#define SYSTOLE_CORE_REPLICA_DIVERGENCE_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 
@@ -24,5 +21,3 @@ bool divergence_is_logged_incident(const struct server_facts *server);
 /* Returns an applier's error with its number and its table or statement, but without positions and values. So it is the same on every
  * replica, and each time. The caller frees. */
 char *divergence_error_summary(const char *error);
-
-#endif

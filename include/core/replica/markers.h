@@ -1,8 +1,6 @@
 /* markers.h - rule 19 of the protocol: whether a node has the history of its primary, which positions cannot show. Pure. */
-#ifndef SYSTOLE_CORE_REPLICA_MARKERS_H
-#define SYSTOLE_CORE_REPLICA_MARKERS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -45,5 +43,3 @@ struct target {
 
 /* Says which GTIDs of the target MySQL's replication has passed over, or returns NULL. The caller frees. */
 char *target_gap(const struct server_facts *server, const struct peer_facts *primary, const struct target *target);
-
-#endif

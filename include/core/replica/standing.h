@@ -5,10 +5,7 @@
  * the other nodes are told all follow from that. None of them depends on what a monitor has repaired, or on the message that it ends with.
  *
  * To teach Systole a new fault, add a value here, its row in standing.c, and the condition that finds it. */
-#ifndef SYSTOLE_CORE_REPLICA_STANDING_H
-#define SYSTOLE_CORE_REPLICA_STANDING_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -115,5 +112,3 @@ struct objection standing_objection(const struct standing *standing, bool by_ele
 enum divergence_note standing_note(const struct facts *facts, const struct standing *standing);
 /* Returns the tables of doc/internals/protocol.md. The caller frees. */
 char *standing_manual(void);
-
-#endif

@@ -1,8 +1,5 @@
 /* attribute_table.h - the node attributes that Systole sets. Their names and words are released. Pure. */
-#ifndef SYSTOLE_CORE_REPORT_ATTRIBUTE_TABLE_H
-#define SYSTOLE_CORE_REPORT_ATTRIBUTE_TABLE_H
-
-#include <stdbool.h>
+#pragma once
 
 enum attribute {
 	ATTRIBUTE_STATE_WORD,
@@ -77,5 +74,3 @@ extern const struct attribute_row attribute_rows[];
 char *attribute_name(const char *resource, enum attribute attribute);
 /* Returns the table for the manual. The caller frees. */
 char *attributes_manual(void);
-
-#endif

@@ -2,8 +2,7 @@
  *
  * Pacemaker plans nothing new while any action of its last plan runs, on whichever node. It does not record that wait. But it records when
  * each action ran, and one that it has waited for ends just before the next step of a change. */
-#ifndef SYSTOLE_CORE_REPORT_AWAITED_H
-#define SYSTOLE_CORE_REPORT_AWAITED_H
+#pragma once
 
 #include <stddef.h>
 #include <stdint.h>
@@ -16,5 +15,3 @@ char *awaited_find(const char *actions, const uint64_t *steps_ms, size_t count);
 char *awaited_text(const char *awaited);
 /* Returns those words for an action by Pacemaker's name. The caller frees. */
 char *action_text(const char *action, const char *resource, const char *node);
-
-#endif

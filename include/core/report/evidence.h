@@ -1,7 +1,6 @@
 /* evidence.h - what a node tells of its rebuilds, and of the data that it keeps until a person removes it. Each list is one line, which is
  * stored and published as it is. Pure. */
-#ifndef SYSTOLE_CORE_REPORT_EVIDENCE_H
-#define SYSTOLE_CORE_REPORT_EVIDENCE_H
+#pragma once
 
 #include <stddef.h>
 #include <stdint.h>
@@ -56,5 +55,3 @@ void kept_list_clear(struct kept_list *list);
 
 /* Returns the rebuild that has left a directory, or NULL. */
 const struct rebuild *evidence_rebuild_of(const struct rebuilds *rebuilds, const struct kept *kept);
-
-#endif

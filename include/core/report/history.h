@@ -1,8 +1,6 @@
 /* history.h - the changes of the primary: what each took, and why, as rows of the table of marks say it. Pure. */
-#ifndef SYSTOLE_CORE_REPORT_HISTORY_H
-#define SYSTOLE_CORE_REPORT_HISTORY_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -96,5 +94,3 @@ enum change_kind change_kind(const struct change *change);
 /* Counts the changes of a kind. Further rows never lower a count, because a change counts only once its cause is on record. */
 uint64_t history_count(const struct history *history, enum change_kind kind);
 void history_clear(struct history *history);
-
-#endif

@@ -1,8 +1,5 @@
 /* peer_text.h - what the nodes tell each other, as text: written by one, read by the others. Pure. */
-#ifndef SYSTOLE_CORE_REPORT_PEER_TEXT_H
-#define SYSTOLE_CORE_REPORT_PEER_TEXT_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/parse.h"
 #include "core/binlog/gtid.h"
@@ -22,5 +19,3 @@ void peer_state(struct peer_facts *peer, const struct fields *fields);
 void peer_report(struct peer_facts *peer, const struct fields *fields, enum gtid_flavour flavour);
 /* Returns the version of Systole in a node's published state. Returns NULL if it is malformed, or missing, as before 0.4.0. */
 const char *peer_version(const struct fields *fields);
-
-#endif

@@ -1,9 +1,7 @@
 /* role_call.h - a call of the administrator's program on_role_change: its arguments, when it may run, and what a node publishes of it.
  * Pure. No decision about data or roles reads any of this. */
-#ifndef SYSTOLE_CORE_REPORT_ROLE_CALL_H
-#define SYSTOLE_CORE_REPORT_ROLE_CALL_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/facts/facts.h"
@@ -52,5 +50,3 @@ const char *why_not_announce(const struct call_facts *facts, bool runs);
 uint64_t call_limit_ms(uint64_t timeouts);
 /* Returns the pause after so many failed attempts. */
 uint64_t call_pause_ms(enum call_role role, uint64_t failures);
-
-#endif

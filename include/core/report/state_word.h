@@ -1,8 +1,6 @@
 /* state_word.h - what a monitor publishes of its node, all from the node's standing. The words of db-state are released. Pure. */
-#ifndef SYSTOLE_CORE_REPORT_STATE_WORD_H
-#define SYSTOLE_CORE_REPORT_STATE_WORD_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/config.h"
@@ -25,5 +23,3 @@ struct publication {
 struct publication publication_of(const struct config *config, const struct facts *facts, const struct verdict *result);
 /* A replica counts for one epoch and one number of voters. Returns both as one number. */
 uint64_t counts_stamp(uint64_t promised, const struct record *record);
-
-#endif

@@ -1,8 +1,5 @@
 /* worker_table.h - the background processes of the agent. Pure. */
-#ifndef SYSTOLE_CORE_REPORT_WORKER_TABLE_H
-#define SYSTOLE_CORE_REPORT_WORKER_TABLE_H
-
-#include <stdbool.h>
+#pragma once
 
 enum worker_id {
 	WORKER_GUARD,
@@ -50,5 +47,3 @@ extern const struct worker_row worker_rows[];
 
 /* Returns the table for the manual. The caller frees. */
 char *workers_manual(void);
-
-#endif

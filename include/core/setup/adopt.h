@@ -1,9 +1,7 @@
 /* adopt.h - what stands in the way of taking over a database that runs, and what its administrator should know before. Pure: it judges what
  * was seen of the servers and their machines. What was not seen is never taken for good. */
-#ifndef SYSTOLE_CORE_SETUP_ADOPT_H
-#define SYSTOLE_CORE_SETUP_ADOPT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -109,5 +107,3 @@ bool adopt_lacks_gtids(const struct adoption *adoption);
 /* Takes the lines "key=value" that a machine has printed; false: they are not complete. */
 bool adopt_machine_parse(const char *text, struct adopt_machine *machine);
 void adoption_clear(struct adoption *adoption);
-
-#endif

@@ -1,6 +1,5 @@
 /* adopt_constraints.h - what keeps Pacemaker away from a database that is being adopted. They are all the state that an adoption has. Pure. */
-#ifndef SYSTOLE_CORE_SETUP_ADOPT_CONSTRAINTS_H
-#define SYSTOLE_CORE_SETUP_ADOPT_CONSTRAINTS_H
+#pragma once
 
 #include "core/setup/setup.h"
 
@@ -23,5 +22,3 @@ char *adopt_ban_id(const char *name, const char *node);
 #define WITNESS_BAN_ID "systole-witness-%s-on-%s"
 /* Appends that ban. While it lasts, the two database nodes are the only voters. */
 void witness_ban(const char *name, const char *clone, const char *node, struct words *out);
-
-#endif

@@ -1,6 +1,5 @@
 /* nodelist.h - reads the text of a corosync.conf, which may be NULL, and makes one without some nodes. Pure. */
-#ifndef SYSTOLE_CORE_SETUP_NODELIST_H
-#define SYSTOLE_CORE_SETUP_NODELIST_H
+#pragma once
 
 #include "core/health/totem.h"
 
@@ -33,5 +32,3 @@ char *nodelist_without(const char *text, const char *lost, bool fenced);
 char *nodelist_vacated(const char *text, const char *node);
 /* Returns the file without the option two_node. The caller frees. */
 char *corosync_without_two_node(const char *text);
-
-#endif

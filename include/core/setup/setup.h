@@ -1,9 +1,7 @@
 /* setup.h - the recommended configuration of a cluster, in one place: what an administrator has answered becomes the commands of pcs or crmsh
  * that make it. Pure: nothing is asked, looked at or run here. */
-#ifndef SYSTOLE_CORE_SETUP_SETUP_H
-#define SYSTOLE_CORE_SETUP_SETUP_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error.h"
@@ -88,7 +86,7 @@ struct setup_way {
 	bool hide;	  /* passwords are not in the commands, for setup_reveal() */
 };
 /* -1: the cluster has one of its resources, and nothing of that may be changed; or this way to fence is not safe in it. */
-int setup_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *ret, struct error *err);
+[[nodiscard]] int setup_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *ret, struct error *err);
 void command_lines_clear(struct command_lines *lines);
 /* The text with the passwords that were hidden: the file of pcs, which is XML, or the input of crmsh. The caller wipes and frees. */
 char *setup_reveal(const struct setup *setup, const char *text, bool xml);
@@ -112,5 +110,3 @@ char *setup_recommended(void);
 char *credentials_fill(const char *text, char *const *secrets, size_t count);
 /* Tells whether anything in the configuration of a CIB, given as text, has this id. */
 bool setup_id_is_taken(const char *cib, const char *id);
-
-#endif

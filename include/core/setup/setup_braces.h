@@ -1,14 +1,10 @@
 /* setup_braces.h - what differs from node to node, as a shell writes it: {a,b,c} and {101..103}. In quotes it is text like any other. */
-#ifndef SYSTOLE_CORE_SETUP_SETUP_BRACES_H
-#define SYSTOLE_CORE_SETUP_SETUP_BRACES_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error.h"
 #include "core/setup/setup.h"
 
 /* The words of an answer as they are for the nth of so many nodes. *ret_differ: there were braces. -1: they have another number of values. */
-int braces_deal(const char *text, size_t n, size_t nodes, struct words *ret, bool *ret_differ, struct error *err);
-
-#endif
+[[nodiscard]] int braces_deal(const char *text, size_t n, size_t nodes, struct words *ret, bool *ret_differ, struct error *err);

@@ -1,6 +1,5 @@
 /* setup_fencing.h - whether the way to fence that was chosen is safe in this cluster. Pure. */
-#ifndef SYSTOLE_CORE_SETUP_SETUP_FENCING_H
-#define SYSTOLE_CORE_SETUP_SETUP_FENCING_H
+#pragma once
 
 #include "base/error.h"
 #include "core/setup/setup.h"
@@ -9,6 +8,4 @@
 #define WATCHDOG_ENABLE "pcs stonith sbd enable SBD_WATCHDOG_TIMEOUT=5 --no-watchdog-validation"
 #define WATCHDOG_PROPERTY "stonith-watchdog-timeout=10"
 
-int setup_fencing_check(const struct setup *setup, const struct setup_way *way, struct error *err);
-
-#endif
+[[nodiscard]] int setup_fencing_check(const struct setup *setup, const struct setup_way *way, struct error *err);

@@ -1,6 +1,5 @@
 /* setup_words.h - command lines as lists of words, for setup.c and setup_answers.c. */
-#ifndef SYSTOLE_CORE_SETUP_SETUP_WORDS_H
-#define SYSTOLE_CORE_SETUP_SETUP_WORDS_H
+#pragma once
 
 #include <stddef.h>
 
@@ -19,7 +18,7 @@ void words_copy(struct words *words, const struct words *from, size_t first);
 /* The first that begins like this; NULL: none does. */
 const char *words_find(const struct words *words, const char *prefix);
 /* As people type them: between separators, and with quotes where a word has some in it. -1: a quote is not closed. */
-int words_split(const char *text, const char *separators, struct words *ret, struct error *err);
+[[nodiscard]] int words_split(const char *text, const char *separators, struct words *ret, struct error *err);
 /* The value of a word like password=...; NULL: it is no secret. */
 const char *word_secret(const char *word);
 /* In quotes, where a shell needs them. The caller frees. */
@@ -38,5 +37,3 @@ char *words_joined(const struct words *words);
 struct words parameters_over(char *const *env, const struct words *parameters);
 /* Returns the value of the first line "key=value" that a script has printed; NULL if there is none, or it is empty. The caller frees. */
 char *line_value(const char *text, const char *key);
-
-#endif

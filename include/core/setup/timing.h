@@ -1,8 +1,6 @@
 /* timing.h - how soon a silent node is given up: the values of `systole setup --timing`. Pure. */
-#ifndef SYSTOLE_CORE_SETUP_TIMING_H
-#define SYSTOLE_CORE_SETUP_TIMING_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct timing {
@@ -26,5 +24,3 @@ char *timing_totem(const struct timing *timing);
 /* What gives them to a cluster that runs. */
 char *timing_totem_command(const struct timing *timing, bool pcs);
 #define TIMING_DELAY_COMMAND "crm_attribute --name transition-delay --update " TRANSITION_DELAY
-
-#endif

@@ -1,8 +1,6 @@
 /* tls_offer.h - what each node's server offers to the others, and how the nodes therefore connect. Pure. */
-#ifndef SYSTOLE_CORE_TLS_TLS_OFFER_H
-#define SYSTOLE_CORE_TLS_TLS_OFFER_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -39,5 +37,3 @@ struct tls_mode tls_mode_for(const struct tls_offer *peer, uint32_t ca, struct t
  * It falls when a node offers less. It rises only when all `nodes` are seen, or one that has seen them all: a node that is down may be
  * one without TLS. */
 struct tls_mode tls_common_mode(struct tls_mode before, const struct tls_offer *offers, size_t count, uint64_t nodes);
-
-#endif

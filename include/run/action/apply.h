@@ -1,6 +1,5 @@
 /* apply.h - one effect a step. Whether it took place is for the next look to say. */
-#ifndef SYSTOLE_RUN_ACTION_APPLY_H
-#define SYSTOLE_RUN_ACTION_APPLY_H
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
@@ -8,6 +7,4 @@
 #include "run/node/context.h"
 
 /* One idempotent step; its success is what the next look shows. -1: it could not be tried, with the reason. */
-int apply(struct context *ctx, const struct facts *facts, const struct verdict *verdict, struct error *err);
-
-#endif
+[[nodiscard]] int apply(struct context *ctx, const struct facts *facts, const struct verdict *verdict, struct error *err);

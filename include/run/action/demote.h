@@ -1,10 +1,7 @@
 /* demote.h - closes writes (doc/internals/protocol-changes.md, rule 11). It never releases a commit that waits: it kills the server instead. */
-#ifndef SYSTOLE_RUN_ACTION_DEMOTE_H
-#define SYSTOLE_RUN_ACTION_DEMOTE_H
+#pragma once
 
 #include "core/facts/verdict.h"
 #include "run/node/context.h"
 
 struct verdict action_demote(struct context *ctx);
-
-#endif

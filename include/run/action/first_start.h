@@ -1,7 +1,6 @@
 /* first_start.h - the first start of a database. No monitor speaks before data directories and copies are made, and that may take minutes: the mistakes that can
  * be seen without a server are said at once. Nothing here keeps it from starting. */
-#ifndef SYSTOLE_RUN_ACTION_FIRST_START_H
-#define SYSTOLE_RUN_ACTION_FIRST_START_H
+#pragma once
 
 #include "core/facts/verdict.h"
 #include "run/node/context.h"
@@ -18,5 +17,3 @@ struct verdict first_validate(struct context *ctx);
 void first_probe_explain(struct context *ctx);
 /* Returns the result of a failed start. On a node that never had a primary, it also names what would have failed next. */
 struct verdict first_failure_explain(struct context *ctx, struct verdict failure);
-
-#endif

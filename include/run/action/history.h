@@ -1,8 +1,6 @@
 /* history.h - notes what a promotion takes, and why, in a row beside its mark. Nobody waits for that, and nothing depends on it. */
-#ifndef SYSTOLE_RUN_ACTION_HISTORY_H
-#define SYSTOLE_RUN_ACTION_HISTORY_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -26,6 +24,4 @@ void history_opened(struct context *ctx, uint64_t epoch, uint64_t promoting_ms, 
 void history_over(const struct context *ctx);
 
 /* All changes of the primary that this server knows of; the caller clears. */
-int history_read(struct context *ctx, struct sql *sql, struct history *ret, struct error *err);
-
-#endif
+[[nodiscard]] int history_read(struct context *ctx, struct sql *sql, struct history *ret, struct error *err);

@@ -1,6 +1,5 @@
 /* loop.h - observe, decide, apply, until it is done. */
-#ifndef SYSTOLE_RUN_ACTION_LOOP_H
-#define SYSTOLE_RUN_ACTION_LOOP_H
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
@@ -15,5 +14,3 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 
 struct verdict action_failed(const struct error *err);
 void sessions_tell(const struct context *ctx); /* in the log, how many this action has cut */
-
-#endif

@@ -1,10 +1,7 @@
 /* monitor.h - the action monitor: around its decision, what is tended and published, and which of all that is wrong is said. */
-#ifndef SYSTOLE_RUN_ACTION_MONITOR_H
-#define SYSTOLE_RUN_ACTION_MONITOR_H
+#pragma once
 
 #include "core/facts/verdict.h"
 #include "run/node/context.h"
 
 struct verdict action_monitor(struct context *ctx);
-
-#endif

@@ -1,6 +1,5 @@
 /* warnings.h - gathers what decide_warning() chooses from. It asks no other node. */
-#ifndef SYSTOLE_RUN_ACTION_WARNINGS_H
-#define SYSTOLE_RUN_ACTION_WARNINGS_H
+#pragma once
 
 #include "core/action/decide_warning.h"
 #include "core/facts/facts.h"
@@ -16,5 +15,3 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 
 /* Makes the sentence of an error a warning. */
 void warning_set(struct warnings *warnings, enum warning warning, const struct error *why);
-
-#endif

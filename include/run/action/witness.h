@@ -1,6 +1,5 @@
 /* witness.h - the actions on a witness, a node of the cluster without a database server. */
-#ifndef SYSTOLE_RUN_ACTION_WITNESS_H
-#define SYSTOLE_RUN_ACTION_WITNESS_H
+#pragma once
 
 #include "core/facts/verdict.h"
 #include "run/node/context.h"
@@ -11,5 +10,3 @@ void witness_identify(struct context *ctx, const char *action);
 struct verdict witness_action(struct context *ctx, const char *action);
 /* Explains the failed start of a node that has the attribute and data. */
 struct verdict witness_start_refused(const struct context *ctx, struct verdict failure);
-
-#endif

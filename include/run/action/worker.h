@@ -1,20 +1,15 @@
 /* worker.h - the detached process for what takes longer than an action. */
-#ifndef SYSTOLE_RUN_ACTION_WORKER_H
-#define SYSTOLE_RUN_ACTION_WORKER_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-int worker_detach(struct context *ctx, struct error *err);
+[[nodiscard]] int worker_detach(struct context *ctx, struct error *err);
 
-int worker_kill(struct context *ctx, struct error *err);
+[[nodiscard]] int worker_kill(struct context *ctx, struct error *err);
 /* Pacemaker may demote a dead primary by its score alone, and then monitors nothing there until another is promoted. If that takes long, a worker
  * brings the server back. */
 void worker_reserve(struct context *ctx, const struct facts *facts);
 /* Waits for one that is about to. */
 bool worker_has_ended(const struct context *ctx);
-
-#endif

@@ -1,9 +1,6 @@
 /* address.h - the agent ocf:systole:address: gives an address to this node, looks after it, takes it away. */
-#ifndef SYSTOLE_RUN_ADDRESS_ADDRESS_H
-#define SYSTOLE_RUN_ADDRESS_ADDRESS_H
+#pragma once
 
 /* Returns an OCF code. */
 int address_run(const char *action, char *const *env);
 void address_usage(void);
-
-#endif

@@ -1,9 +1,7 @@
 /* append.h - appends the transactions that a history lacks, from this node's binary logs. It reads the files, and holds nothing that
  * the server could wait for. */
-#ifndef SYSTOLE_RUN_ARCHIVE_APPEND_H
-#define SYSTOLE_RUN_ARCHIVE_APPEND_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -24,7 +22,7 @@ struct committed_logs {
 
 /* Asks the connected local server for its binary logs, and for the position up to which they are committed. On MariaDB, if the newest log
  * has no transaction yet, it waits 100 ms and fails if commits wait for a replica. The caller clears. */
-int committed_logs_observe(struct context *ctx, struct committed_logs *ret, struct error *err);
+[[nodiscard]] int committed_logs_observe(struct context *ctx, struct committed_logs *ret, struct error *err);
 void committed_logs_clear(struct committed_logs *logs);
 /* Returns the GTID position at the start of the newest binary log, or NULL with an error. The caller frees. */
 struct gtid_set *committed_logs_start(const struct committed_logs *logs, struct error *err);
@@ -46,7 +44,5 @@ struct append_result {
 /* Writes the committed transactions after the tip into new pieces of the history, and advances tip and cursor. A gap or a divergence is no
  * error, and is reported in *ret. Fails if another archiver was faster, the newest binary log is encrypted, or one is damaged at its start. Later damage
  * shows as a gap, except in MariaDB's newest log, where it is an error. */
-int archive_append(const struct committed_logs *logs, const struct archive_history *history, struct tip *tip, struct read_cursor *cursor,
-		   struct append_result *ret, struct error *err);
-
-#endif
+[[nodiscard]] int archive_append(const struct committed_logs *logs, const struct archive_history *history, struct tip *tip,
+				 struct read_cursor *cursor, struct append_result *ret, struct error *err);

@@ -1,9 +1,7 @@
 /* archive.h - reads and writes the archive: histories, backups and pieces; see doc/reference/archive.md. Every call can
  * hang as long as the storage does, so no OCF action makes one. The files are untrusted, and may be partial copies. */
-#ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVE_H
-#define SYSTOLE_RUN_ARCHIVE_ARCHIVE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -48,25 +46,25 @@ struct archive {
 
 /* Reads an archive's marker file, and lists its histories and backups. Fails if the marker is missing, damaged or of another format, or
  * names another resource than `database`; NULL accepts any. It does not check the owner. The caller clears. */
-int archive_open(const char *dir, const char *database, struct archive *ret, struct error *err);
+[[nodiscard]] int archive_open(const char *dir, const char *database, struct archive *ret, struct error *err);
 void archive_clear(struct archive *archive);
 /* Makes an existing directory an archive of the resource `database`: writes a marker file without an owner, in place of any old one. */
-int archive_create(const char *dir, const char *database, struct error *err);
+[[nodiscard]] int archive_create(const char *dir, const char *database, struct error *err);
 /* Writes the owner, and the number of its first history, into the marker file but not into *archive. Only owner.h's functions call it. */
-int archive_mark(const struct archive *archive, const struct identity *owner, uint64_t owned_from, struct error *err);
+[[nodiscard]] int archive_mark(const struct archive *archive, const struct identity *owner, uint64_t owned_from, struct error *err);
 /* Raises the archive to format 2, which earlier releases refuse. Open it again to see that. */
-int archive_compress_from_now(const struct archive *archive, struct error *err);
+[[nodiscard]] int archive_compress_from_now(const struct archive *archive, struct error *err);
 /* Returns the archive's newest history, or NULL if it has none. */
 const struct archive_history *archive_newest(const struct archive *archive);
 /* Writes a text file into a directory of the archive, atomically. */
-int archive_put_text(const char *dir, const char *name, const char *text, struct error *err);
+[[nodiscard]] int archive_put_text(const char *dir, const char *name, const char *text, struct error *err);
 bool archive_has(const char *dir, const char *name);
 
 /* Creates the next history on disk, beginning at the position `start`. Open the archive again to see it. */
-int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start,
-			  struct error *err);
+[[nodiscard]] int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation,
+					const struct gtid_set *start, struct error *err);
 /* Records that the history's pieces up to the number `piece` have all transactions up to the time until_s. */
-int archive_history_mark_complete(const struct archive_history *history, uint64_t until_s, uint64_t piece, struct error *err);
+[[nodiscard]] int archive_history_mark_complete(const struct archive_history *history, uint64_t until_s, uint64_t piece, struct error *err);
 
 struct piece_file {
 	const char *day, *file; /* the path of the day's directory, and the piece's name in it */
@@ -75,13 +73,14 @@ struct piece_file {
 /* A callback for each piece of a listing. It returns 0 to go on, 1 to stop, or -1 on error. */
 typedef int piece_visit(const struct piece_file *piece, void *data, struct error *err);
 /* Calls `visit` for a history's pieces in ascending order, from those archived on the day of from_s; 0 means all. A stop returns 0. */
-int pieces_forward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
+[[nodiscard]] int pieces_forward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
 /* Calls `visit` for a history's pieces in descending order, from those archived on the day of from_s; 0 means all. A stop returns 0. */
-int pieces_backward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
+[[nodiscard]] int pieces_backward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data,
+				  struct error *err);
 /* Adds the paths of a history's directories of pieces to `days`. There is one for each day, and the oldest comes first. */
-int archive_history_days(const struct archive_history *history, struct names *days, struct error *err);
+[[nodiscard]] int archive_history_days(const struct archive_history *history, struct names *days, struct error *err);
 /* Calls `visit` for one day's pieces, ascending if `forward`, until it returns other than 0. Returns that, or -1 if listing fails. */
-int day_visit(const char *day, bool forward, piece_visit *visit, void *data, struct error *err);
+[[nodiscard]] int day_visit(const char *day, bool forward, piece_visit *visit, void *data, struct error *err);
 
 struct opened_piece {
 	struct file_map map;
@@ -91,7 +90,7 @@ struct opened_piece {
 	uint64_t commit_s; /* of the last transaction that piece_next() has ended */
 };
 /* Maps a piece into memory, and parses its header. Only with `whole` it has the transactions, and verifies the checksum. */
-int piece_open(const struct piece_file *piece_file, bool whole, struct opened_piece *ret, struct error *err);
+[[nodiscard]] int piece_open(const struct piece_file *piece_file, bool whole, struct opened_piece *ret, struct error *err);
 /* Reads the next event. Returns false at the end of the piece, or at damage. */
 bool piece_next(struct opened_piece *opened, struct binlog_event *ret);
 void piece_close(struct opened_piece *opened);
@@ -105,11 +104,9 @@ struct tip {
 	bool alone;	/* no other archiver has added a piece of late, so tip_add() looks for none on a remote */
 };
 /* Finds a history's last piece, and the position at which it ends: without pieces, its start. Only damage to the header is an error. */
-int tip_read(const struct archive_history *history, enum gtid_flavour flavour, struct tip *ret, struct error *err);
+[[nodiscard]] int tip_read(const struct archive_history *history, enum gtid_flavour flavour, struct tip *ret, struct error *err);
 /* Writes the transactions as the history's next piece, and advances the tip, which then owns *piece. It removes other archivers' drafts,
  * and fails with tip->overtaken if one was faster. For `head`, see piece_begin(). */
-int tip_add(const struct archive_history *history, struct tip *tip, struct piece *piece, const struct file_map *head,
-	    const struct file_map *transactions, size_t count, struct error *err);
+[[nodiscard]] int tip_add(const struct archive_history *history, struct tip *tip, struct piece *piece, const struct file_map *head,
+			  const struct file_map *transactions, size_t count, struct error *err);
 void tip_clear(struct tip *tip);
-
-#endif

@@ -1,8 +1,6 @@
 /* archive_backups.h - the backups of a history, and the marks beside them. */
-#ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVE_BACKUPS_H
-#define SYSTOLE_RUN_ARCHIVE_ARCHIVE_BACKUPS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/backup/backup.h"
@@ -18,7 +16,7 @@ enum backup_mark {
 };
 
 /* Lists a history's backups and their marks into it. */
-int archive_backups_list(struct archive_history *history, struct error *err);
+[[nodiscard]] int archive_backups_list(struct archive_history *history, struct error *err);
 /* Fetches from a remote, at once, the first and last lines of a history's backups. */
 void archive_backups_fetch_ahead(const struct archive_history *history);
 /* Does the same for the marks that give a reason. */
@@ -42,9 +40,10 @@ enum backup_state archive_backup_state(const struct archive_history *history, ui
 /* Reads a backup's first line, and unless ret_end is NULL its last one, whose position the caller frees. */
 enum backup_state backup_lines_read(const char *path, struct backup *ret, struct backup_end *ret_end, struct error *err);
 /* Refuses a file that is no backup, or is of another database than the owner's. One without an identity, of an older node, passes. */
-int archive_backup_identity_check(const struct archive *archive, const char *path, struct error *err);
+[[nodiscard]] int archive_backup_identity_check(const struct archive *archive, const char *path, struct error *err);
 /* Writes a mark with this text, or deletes it if that is NULL. */
-int archive_backup_mark(const struct archive_history *history, uint64_t time_s, enum backup_mark mark, const char *text, struct error *err);
+[[nodiscard]] int archive_backup_mark(const struct archive_history *history, uint64_t time_s, enum backup_mark mark, const char *text,
+				      struct error *err);
 /* Returns the text of a mark as one plain line, or NULL. The caller frees. */
 char *archive_mark_text(const struct archive_history *history, uint64_t time_s, enum backup_mark mark);
 /* Returns the time of the history's newest backup with this mark, or 0. */
@@ -53,5 +52,3 @@ uint64_t archive_newest_marked(const struct archive_history *history, enum backu
 uint64_t archive_backup_failed(const struct archive_history *history);
 /* Adds the names of a backup's marks, and then its own. */
 void archive_backup_names(uint64_t time_s, struct names *names);
-
-#endif

@@ -1,10 +1,7 @@
 /* archiver.h - the archiver, a detached process on each node that archives the binary logs. The primary's archiver does the work; a
  * replica's supplies what the primary has purged or never had. Only a stop waits for an archiver, and briefly, so it may hang as long
  * as the storage does. */
-#ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVER_H
-#define SYSTOLE_RUN_ARCHIVE_ARCHIVER_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -20,5 +17,3 @@ void archiver_finish(struct context *ctx, const struct facts *facts);
 void archiver_await(struct context *ctx);
 /* Tells the archiver to exit, by removing its marker file. It does not wait. */
 void archiver_end(const struct context *ctx);
-
-#endif

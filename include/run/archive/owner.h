@@ -1,8 +1,5 @@
 /* owner.h - which cluster may write to an archive, and how an archive gets its owner; doc/reference/archive.md. It removes nothing. */
-#ifndef SYSTOLE_RUN_ARCHIVE_OWNER_H
-#define SYSTOLE_RUN_ARCHIVE_OWNER_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/identity.h"
@@ -10,14 +7,12 @@
 #include "run/node/context.h"
 
 /* Returns 0 if the archive names this database and this cluster. Otherwise the error names both sides, and the way on. */
-int owner_check(const struct archive *archive, const struct identity *own, struct error *err);
+[[nodiscard]] int owner_check(const struct archive *archive, const struct identity *own, struct error *err);
 /* Tells whether this node has used the directory as its archive before. Without that no proof counts, because a restored copy and an external
  * replica have the same transactions as the original. */
 bool owner_was_here(const struct context *ctx);
 /* Writes `own` as the archive's owner, from its newest history on. It checks nothing: the caller knows that the archive has no owner, and
  * that this cluster has written that history, or is about to write the first. */
-int owner_claim(const struct archive *archive, const struct identity *own, struct error *err);
+[[nodiscard]] int owner_claim(const struct archive *archive, const struct identity *own, struct error *err);
 /* Ends the newest history, and gives the archive to `own`. The histories so far can expire only if they are known to be of the same database. */
-int owner_change(const struct archive *archive, const struct identity *own, struct error *err);
-
-#endif
+[[nodiscard]] int owner_change(const struct archive *archive, const struct identity *own, struct error *err);

@@ -1,8 +1,6 @@
 /* plan.h - plans a point-in-time restore: which backup and which transactions of the archive it needs. It changes nothing. */
-#ifndef SYSTOLE_RUN_ARCHIVE_PLAN_H
-#define SYSTOLE_RUN_ARCHIVE_PLAN_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -48,7 +46,7 @@ struct plan {
 /* Chooses the backup and the transactions that restore the target. It reads only the last piece, unless the names leave a doubt. A gap,
  * damage in what it reads, or a target outside of the archive is an error. A restore to the end passes over histories without a backup, and
  * only sets ret->cut_short if the last pieces are missing. The caller clears. */
-int plan_make(const struct archive *archive, const struct target *target, struct plan *ret, struct error *err);
+[[nodiscard]] int plan_make(const struct archive *archive, const struct target *target, struct plan *ret, struct error *err);
 void plan_clear(struct plan *plan);
 
 /* A callback for each transaction of a plan. `begins` is true for the first one that it gets from a piece. */
@@ -63,8 +61,6 @@ struct plan_cursor {
 struct plan_cursor plan_start(const struct plan *plan);
 /* Passes the plan's transactions after the cursor to `sink` in order, and advances the cursor after each. Fails at a gap or damage. On
  * success the plan has its last transaction and its exact end. */
-int plan_read(struct plan *plan, struct plan_cursor *cursor, plan_sink *sink, void *data, struct error *err);
+[[nodiscard]] int plan_read(struct plan *plan, struct plan_cursor *cursor, plan_sink *sink, void *data, struct error *err);
 /* Returns the size of a piece as it is stored. */
 uint64_t piece_stored_bytes(const struct piece_file *piece);
-
-#endif

@@ -1,6 +1,5 @@
 /* recall.h - what an archiver remembers of a remote from round to round, so that it need not read all again. */
-#ifndef SYSTOLE_RUN_ARCHIVE_RECALL_H
-#define SYSTOLE_RUN_ARCHIVE_RECALL_H
+#pragma once
 
 #include "core/archive/decide_archive.h"
 #include "run/archive/archive.h"
@@ -19,9 +18,7 @@ bool recall_holds(struct recall *recall, bool primary, bool calm);
 /* Notes that recall->archive has just been read. */
 void recall_renew(struct recall *recall);
 /* Makes recall->tip that of the newest history. It lists the last day, unless it has seen that no other archiver adds pieces. */
-int recall_tip(struct recall *recall, enum gtid_flavour flavour, struct error *err);
+[[nodiscard]] int recall_tip(struct recall *recall, enum gtid_flavour flavour, struct error *err);
 /* Records that the newest history, up to the tip, has all transactions up to this time. */
-int recall_mark_complete(struct recall *recall, uint64_t until_s, struct error *err);
+[[nodiscard]] int recall_mark_complete(struct recall *recall, uint64_t until_s, struct error *err);
 void recall_clear(struct recall *recall);
-
-#endif

@@ -1,8 +1,6 @@
 /* round.h - one round of an archiver. Only the archive says how far it has come, so the archiver may be killed at any moment. */
-#ifndef SYSTOLE_RUN_ARCHIVE_ROUND_H
-#define SYSTOLE_RUN_ARCHIVE_ROUND_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/archive/archiver_status.h"
@@ -25,5 +23,3 @@ struct archiver {
 
 /* Runs one round of archiving for the node's role, and records the outcome in archiver->status. */
 void archiver_round(struct archiver *archiver);
-
-#endif

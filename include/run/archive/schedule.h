@@ -1,8 +1,6 @@
 /* schedule.h - starts automatic backups. Every archiver offers its node, and `systole backup --if-due` lets one of them go on. */
-#ifndef SYSTOLE_RUN_ARCHIVE_SCHEDULE_H
-#define SYSTOLE_RUN_ARCHIVE_SCHEDULE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "run/archive/archive.h"
@@ -13,5 +11,3 @@ bool backups_are_automatic(const struct config *config);
 bool schedule_is_due(const struct config *config, const struct archive *archive, uint64_t *ret_overdue_s);
 /* Starts a detached backup if one is `due`, unless one runs here or has failed a short while ago. It does not wait. */
 void schedule_tend(struct context *ctx, bool due);
-
-#endif

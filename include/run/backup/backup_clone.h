@@ -1,6 +1,5 @@
 /* backup_clone.h - a backup of MySQL by CLONE. Needs room for a second copy of the data, in `place`, which the server's user must reach. */
-#ifndef SYSTOLE_RUN_BACKUP_BACKUP_CLONE_H
-#define SYSTOLE_RUN_BACKUP_BACKUP_CLONE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -13,5 +12,3 @@
 /* The copy goes to the writer. Returns where it was taken; NULL, with the reason, when there is none. Nothing of it is left in `place`. */
 struct gtid_set *backup_clone(struct context *ctx, const struct peer_facts *donor, const char *place, uint64_t rate,
 			      const struct proc_helper *writer, struct error *err);
-
-#endif

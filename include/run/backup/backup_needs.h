@@ -1,6 +1,5 @@
 /* backup_needs.h - watches what restoring a backup needs: the encryption keys, and a release that decompresses. */
-#ifndef SYSTOLE_RUN_BACKUP_BACKUP_NEEDS_H
-#define SYSTOLE_RUN_BACKUP_BACKUP_NEEDS_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -11,5 +10,3 @@ char *keys_place(struct context *ctx);
 void keys_watch(struct context *ctx);
 /* Keeps NOTE_KEYS and NOTE_ALL_DECOMPRESS up to date. */
 void backup_needs_tend(struct context *ctx, const struct facts *facts);
-
-#endif

@@ -1,7 +1,6 @@
 /* backup_place.h - the directory in which a backup of MySQL has its copy of the data. It does not outlive the backup, however that ends.
  * Both calls are for the holder of ctx->backup_lock. */
-#ifndef SYSTOLE_RUN_BACKUP_BACKUP_PLACE_H
-#define SYSTOLE_RUN_BACKUP_BACKUP_PLACE_H
+#pragma once
 
 #include <sys/types.h>
 
@@ -15,6 +14,4 @@ uint64_t backup_place_bytes(const struct context *ctx);
 /* Returns the room that the files below a directory take. */
 uint64_t tree_bytes(const char *dir);
 /* Destructive: removes the one that was made last, if it is still there. */
-int backup_place_remove(const struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int backup_place_remove(const struct context *ctx, struct error *err);

@@ -1,6 +1,5 @@
 /* backup_rehearsal.h - finds beforehand what would forbid a backup or a restore on this node. It changes nothing, and asks no server. */
-#ifndef SYSTOLE_RUN_BACKUP_BACKUP_REHEARSAL_H
-#define SYSTOLE_RUN_BACKUP_BACKUP_REHEARSAL_H
+#pragma once
 
 #include "base/error.h"
 #include "run/node/context.h"
@@ -9,6 +8,4 @@
 #define RESTORE_WOULD_FAIL "a restore would fail"
 
 /* Fails with the first obstacle. It runs the server's program, and looks at backup_tmpdir, which may hang: no monitor may call it. */
-int backup_rehearse(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int backup_rehearse(struct context *ctx, struct error *err);

@@ -1,6 +1,5 @@
 /* backup_size.h - estimates the size of a backup before it is taken. */
-#ifndef SYSTOLE_RUN_BACKUP_BACKUP_SIZE_H
-#define SYSTOLE_RUN_BACKUP_BACKUP_SIZE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -8,6 +7,4 @@
 
 /* Adds up the tables of all engines in this node's data directory. `innodb` is the donor's figure for that engine, or 0, and counts if it
  * is larger. Fails if neither knows of any data. */
-int backup_size_estimate(const char *datadir, uint64_t innodb, uint64_t *ret_bytes, struct error *err);
-
-#endif
+[[nodiscard]] int backup_size_estimate(const char *datadir, uint64_t innodb, uint64_t *ret_bytes, struct error *err);

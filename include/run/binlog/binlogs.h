@@ -1,8 +1,5 @@
 /* binlogs.h - whether the server purges its binary logs by itself, and how much of them there is. Only the server removes any. */
-#ifndef SYSTOLE_RUN_BINLOG_BINLOGS_H
-#define SYSTOLE_RUN_BINLOG_BINLOGS_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -17,5 +14,3 @@ void binlogs_observe(struct context *ctx, struct binlog_facts *ret);
 void binlogs_expire(struct context *ctx, bool expire, const char *reason);
 /* Destructive: they expire again, and those that have expired go now, the oldest first. Nobody waits for that. */
 void binlogs_purge(struct context *ctx, const char *reason);
-
-#endif

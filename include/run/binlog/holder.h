@@ -3,8 +3,7 @@
  * With power_safe, a server starts by syncing each event of its relay log, which is safe and slow. Only when the kernel queues what it
  * sends to its source is it told to stop that. The rules for that queue belong to a socket that the server keeps open. So they last
  * exactly as long as the server does, and without a holder nothing is acknowledged. */
-#ifndef SYSTOLE_RUN_BINLOG_HOLDER_H
-#define SYSTOLE_RUN_BINLOG_HOLDER_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -18,10 +17,8 @@ void holder_tend(struct context *ctx, const struct facts *facts);
 /* Starts the holder again if it has died, for the syncer. Returns its process; pid 0: this server has none. */
 struct proc holder_revive(struct context *ctx);
 /* Makes sure that a server acknowledges nothing unsynced to a source at this port, before its receiver is started. */
-int holder_prepare_source(struct context *ctx, uint64_t port, struct error *err);
+[[nodiscard]] int holder_prepare_source(struct context *ctx, uint64_t port, struct error *err);
 /* Says why a holder releases no acknowledgement, or returns NULL. The caller frees. */
 char *holder_trouble(const struct context *ctx);
 /* Says why a replica has no holder, and so is slow, or returns NULL. The caller frees. */
 char *holder_absence(const struct context *ctx);
-
-#endif

@@ -1,9 +1,6 @@
 /* relay.h - the relay log of MariaDB's server. After a restart the server does not know what it has received, and drops the files as soon
  * as it replicates by GTID again; but a transaction in them may be the only copy of one that was acknowledged. So they are read here. */
-#ifndef SYSTOLE_RUN_BINLOG_RELAY_H
-#define SYSTOLE_RUN_BINLOG_RELAY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/binlog/gtid.h"
@@ -14,6 +11,4 @@
 bool relay_received(struct context *ctx, struct gtid_set **ret_received);
 
 /* Starts the applier where the first transaction begins that `executed` lacks, so that the server keeps the files. The receiver is stopped. */
-int relay_apply(struct context *ctx, const struct gtid_set *executed, struct error *err);
-
-#endif
+[[nodiscard]] int relay_apply(struct context *ctx, const struct gtid_set *executed, struct error *err);

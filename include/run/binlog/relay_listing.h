@@ -1,7 +1,6 @@
 /* relay_listing.h - reads an encrypted relay log through its server, which has the key. The events that the server lists have the values
  * of rows: none is stored or logged. */
-#ifndef SYSTOLE_RUN_BINLOG_RELAY_LISTING_H
-#define SYSTOLE_RUN_BINLOG_RELAY_LISTING_H
+#pragma once
 
 #include "core/binlog/binlog.h"
 #include "core/binlog/encrypted.h"
@@ -17,6 +16,4 @@ struct relay_listing {
 };
 
 /* Takes the next events, as many as the server lists in a fraction of a second. Fails if the server cannot decrypt the file. */
-int relay_listing_advance(struct context *ctx, struct relay_listing *listing, struct error *err);
-
-#endif
+[[nodiscard]] int relay_listing_advance(struct context *ctx, struct relay_listing *listing, struct error *err);

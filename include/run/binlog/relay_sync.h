@@ -1,6 +1,5 @@
 /* relay_sync.h - brings a running server's relay log onto its disk, as often as it grows. It never asks the server. */
-#ifndef SYSTOLE_RUN_BINLOG_RELAY_SYNC_H
-#define SYSTOLE_RUN_BINLOG_RELAY_SYNC_H
+#pragma once
 
 #include <stdint.h>
 #include <sys/types.h>
@@ -28,12 +27,10 @@ struct relay_head {
 enum relay_sync relay_head_sync(const struct context *ctx, struct relay_head *head, struct error *err);
 void relay_head_clear(struct relay_head *head);
 /* Syncs the newest files of the relay log, at most so many, and the files without which the server would drop them. */
-int relay_files_sync(const struct context *ctx, size_t files, struct error *err);
+[[nodiscard]] int relay_files_sync(const struct context *ctx, size_t files, struct error *err);
 #define RELAY_FILES_ALL 100000
 /* Tells whether the relay log is in a file system that has no disk, where each sync succeeds. */
 bool relay_log_is_in_memory(const struct context *ctx);
 /* Notes that a sync of this server's relay log has failed. */
 void relay_sync_failure_note(const struct context *ctx);
 bool relay_sync_has_failed(const struct context *ctx);
-
-#endif

@@ -1,6 +1,5 @@
 /* replica_status.h - reads SHOW REPLICA STATUS into facts. */
-#ifndef SYSTOLE_RUN_BINLOG_REPLICA_STATUS_H
-#define SYSTOLE_RUN_BINLOG_REPLICA_STATUS_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -10,5 +9,3 @@
 
 /* Adds the source, the threads and the filters to what the server's variables have shown. Without an answer, has_source stays unknown. */
 void observe_replication(struct context *ctx, struct server_facts *server);
-
-#endif

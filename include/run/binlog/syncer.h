@@ -1,8 +1,7 @@
 /* syncer.h - the process that syncs the relay log and notes the position once a second. No commit and no monitor waits for it.
  * It keeps the holder of holder.h running. When the server ends, the syncer attests that the disk has kept the whole relay log, if it
  * has seen that. */
-#ifndef SYSTOLE_RUN_BINLOG_SYNCER_H
-#define SYSTOLE_RUN_BINLOG_SYNCER_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -28,5 +27,3 @@ bool syncer_await(const struct context *ctx);
 bool syncer_has_attested(const struct context *ctx, const char *process);
 /* Notes a replica's clean stop, which makes the syncer's word outlast a boot. It waits only briefly for a disk. */
 void syncer_finish(struct context *ctx);
-
-#endif

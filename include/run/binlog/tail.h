@@ -1,8 +1,6 @@
 /* tail.h - what a server that died as the primary had written and nobody acknowledged: found, set aside, and cut off before it starts again. */
-#ifndef SYSTOLE_RUN_BINLOG_TAIL_H
-#define SYSTOLE_RUN_BINLOG_TAIL_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -18,10 +16,8 @@ char **binlogs_in_list(const struct context *ctx, const char *list, size_t max, 
 /* Compares the end of the binary log of a server that does not run with the new primary's position. */
 void tail_observe(struct context *ctx, struct facts *facts);
 /* Saves all that MariaDB may cut off in its crash recovery. Nothing is left of an attempt that fails. */
-int tail_save(struct context *ctx, const struct facts *facts, struct error *err);
+[[nodiscard]] int tail_save(struct context *ctx, const struct facts *facts, struct error *err);
 /* Removes the saved transactions that the primary of this epoch had too. Call it once this node has caught up with that primary. */
 void preceding_drop(const struct context *ctx, uint64_t epoch);
 /* Sets aside what stands there from `at` on, and cuts it off; destructive. Does nothing unless it finds exactly what was seen. */
-int tail_cut(struct context *ctx, const struct facts *facts, uint64_t at, struct error *err);
-
-#endif
+[[nodiscard]] int tail_cut(struct context *ctx, const struct facts *facts, uint64_t at, struct error *err);

@@ -1,6 +1,5 @@
 /* scan.h - reads an index into a replica's buffer pool, in short statements at a bounded rate. */
-#ifndef SYSTOLE_RUN_CACHE_SCAN_H
-#define SYSTOLE_RUN_CACHE_SCAN_H
+#pragma once
 
 #include "core/cache/hot_index.h"
 #include "core/cache/warmth.h"
@@ -21,5 +20,3 @@ struct scan {
 
 /* Reads an index from its highest key downwards, and counts what it could not read. Returns false if the pass is to end. */
 bool index_scan(struct scan *scan, const struct hot_index *index);
-
-#endif

@@ -1,6 +1,5 @@
 /* survey.h - finds out what a replica should have in its buffer pool, from counters and statistics. It never reads the pool itself. */
-#ifndef SYSTOLE_RUN_CACHE_SURVEY_H
-#define SYSTOLE_RUN_CACHE_SURVEY_H
+#pragma once
 
 #include "core/cache/hot_index.h"
 #include "core/facts/facts.h"
@@ -17,5 +16,3 @@ struct cache_survey {
 const char *cache_survey(struct context *ctx, const struct peer_facts *primary, struct cache_survey *survey);
 /* Returns a status variable of a server, or UINT64_MAX. */
 uint64_t cache_status(struct context *ctx, struct sql *sql, const char *name);
-
-#endif

@@ -1,6 +1,5 @@
 /* warmer.h - the detached process that warms a replica's buffer pool, one round at a time. */
-#ifndef SYSTOLE_RUN_CACHE_WARMER_H
-#define SYSTOLE_RUN_CACHE_WARMER_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -8,5 +7,3 @@
 /* Starts a round when one is due, and lets a running one go on, pause or end. */
 void warmer_tend(struct context *ctx, const struct facts *facts);
 void warmer_end(const struct context *ctx);
-
-#endif

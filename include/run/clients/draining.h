@@ -1,6 +1,5 @@
 /* draining.h - closes the connections to the virtual IP in a switchover, between their transactions. */
-#ifndef SYSTOLE_RUN_CLIENTS_DRAINING_H
-#define SYSTOLE_RUN_CLIENTS_DRAINING_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -8,5 +7,3 @@
 void clients_drain(struct context *ctx);
 /* Closes all that are left, readers of the binary log too, while the clients can still be told. */
 void clients_close(struct context *ctx);
-
-#endif

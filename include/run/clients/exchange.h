@@ -1,6 +1,5 @@
 /* exchange.h - the nodes' trackers tell each other of their clients' connections, by UDP. */
-#ifndef SYSTOLE_RUN_CLIENTS_EXCHANGE_H
-#define SYSTOLE_RUN_CLIENTS_EXCHANGE_H
+#pragma once
 
 #include "core/clients/connection.h"
 
@@ -39,5 +38,3 @@ void exchange_collect(const struct exchange *exchange, const struct ip *server, 
 
 /* Tells whether the peer that had clients last is being demoted, or has fallen silent within the last minutes. */
 bool exchange_holder_leaves(const struct exchange *exchange);
-
-#endif

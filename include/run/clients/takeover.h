@@ -1,6 +1,5 @@
 /* takeover.h - what a node does for the clients of a virtual IP that it takes over. */
-#ifndef SYSTOLE_RUN_CLIENTS_TAKEOVER_H
-#define SYSTOLE_RUN_CLIENTS_TAKEOVER_H
+#pragma once
 
 #include "run/clients/exchange.h"
 
@@ -24,5 +23,3 @@ bool takeover_observe(struct virtual_ip *address, const struct exchange *exchang
 void takeover_repeat(struct virtual_ip *address);
 /* Does what is due. */
 void takeover_tend(struct virtual_ip *address, const struct exchange *exchange);
-
-#endif

@@ -1,11 +1,8 @@
 /* tracker.h - the process that tracks connections to the virtual IP, and resets those of the node that had it before. */
-#ifndef SYSTOLE_RUN_CLIENTS_TRACKER_H
-#define SYSTOLE_RUN_CLIENTS_TRACKER_H
+#pragma once
 
 #include "run/node/context.h"
 
 /* Starts or ends this node's tracker, by the parameter reset_connections. No safety and no promotion depends on it. */
 void tracker_tend(struct context *ctx);
 void tracker_end(const struct context *ctx);
-
-#endif

@@ -1,6 +1,5 @@
 /* peers.h - what the other nodes say, in their attributes and over SQL. */
-#ifndef SYSTOLE_RUN_CLUSTER_PEERS_H
-#define SYSTOLE_RUN_CLUSTER_PEERS_H
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
@@ -14,10 +13,8 @@ char *peers_addresses(const struct facts *facts, bool voters_only);
 /* The same for all peers, with the addresses of their names. A replication_address need not be the one from which a node connects. */
 char *peers_own_addresses(const struct facts *facts);
 /* What this server answers: position, purged, uuid, and how many commits wait. */
-int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct peer_facts *peer, struct error *err);
+[[nodiscard]] int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct peer_facts *peer, struct error *err);
 /* Reads the identity and the highest epoch marker in the data of a server at the other site. Fails if it has no marker. */
-int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, struct error *err);
+[[nodiscard]] int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, struct error *err);
 void clean_observe(struct context *ctx, struct facts *facts);
 void primary_observe(struct context *ctx, unsigned int look, struct facts *facts);
-
-#endif

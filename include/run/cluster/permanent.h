@@ -1,9 +1,6 @@
 /* permanent.h - node attributes that an administrator sets for good. They are asked for where the other nodes are looked at, once an action, and
  * remembered in a file: an election does not wait for the CIB. */
-#ifndef SYSTOLE_RUN_CLUSTER_PERMANENT_H
-#define SYSTOLE_RUN_CLUSTER_PERMANENT_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "io/cluster.h"
@@ -18,5 +15,3 @@ void permanent_keep(const struct context *ctx, const char *file, const char *tex
 enum tri managed_now(struct context *ctx); /* asks the cluster once an action */
 /* Marks the peers whose nodes are in maintenance, for good or until their reboot. It asks the CIB, so a failover must not wait for it. */
 void peers_maintenance_observe(struct context *ctx, struct facts *facts);
-
-#endif

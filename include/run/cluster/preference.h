@@ -1,12 +1,7 @@
 /* preference.h - what an administrator has said of the nodes' part in elections: the node attribute systole-RESOURCE-preference. */
-#ifndef SYSTOLE_RUN_CLUSTER_PREFERENCE_H
-#define SYSTOLE_RUN_CLUSTER_PREFERENCE_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
 void preference_observe(struct context *ctx, bool ask, struct facts *facts);
-
-#endif

@@ -1,8 +1,6 @@
 /* publish.h - what the other nodes see of this one: private attributes "systole-NAME" and "systole-NAME-report", and the promotion score. */
-#ifndef SYSTOLE_RUN_CLUSTER_PUBLISH_H
-#define SYSTOLE_RUN_CLUSTER_PUBLISH_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -16,11 +14,11 @@
 
 void publish_joined(struct context *ctx, uint64_t epoch);
 void publish_report(struct context *ctx, const struct facts *facts, const char *candidate, struct error *err);
-int publish_witness_report(struct context *ctx, uint64_t epoch, const char *candidate, struct error *err);
+[[nodiscard]] int publish_witness_report(struct context *ctx, uint64_t epoch, const char *candidate, struct error *err);
 void publish_left(struct context *ctx);	     /* its report stands, but nobody need wait for it to fetch or attach */
 void publish_no_report(struct context *ctx); /* nobody waits for this node in this round any more */
-int publish_state(struct context *ctx, const struct facts *facts, struct error *err);
-int publish_synced(struct context *ctx, struct error *err);
+[[nodiscard]] int publish_state(struct context *ctx, const struct facts *facts, struct error *err);
+[[nodiscard]] int publish_synced(struct context *ctx, struct error *err);
 enum tri published_state(const struct context *ctx, const struct facts *facts);
 void published_forget(const struct context *ctx); /* nothing of it counts as published any more */
 void publish_score(struct context *ctx, const struct facts *facts);
@@ -47,5 +45,3 @@ char *state_name(const struct context *ctx);
 
 /* The attribute manager was restarted and has forgotten what this node has published, or a released agent has written over it. */
 void renew(struct context *ctx, const char *suffix, const char *own);
-
-#endif

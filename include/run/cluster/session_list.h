@@ -1,8 +1,6 @@
 /* session_list.h - asks a server for its sessions and their locks. It changes nothing. */
-#ifndef SYSTOLE_RUN_CLUSTER_SESSION_LIST_H
-#define SYSTOLE_RUN_CLUSTER_SESSION_LIST_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/health/sessions.h"
@@ -21,5 +19,3 @@ void session_list_clear(struct session_list *list);
 /* Returns sessions_head() of a server, or NULL. Its price grows with the queue, so ask only about one that has lasted. The caller frees.
  * *ret_ours, unless NULL: that session has one of the agent's accounts. */
 char *session_list_head(struct context *ctx, struct sql *sql, uint64_t queue_s, bool *ret_ours);
-
-#endif

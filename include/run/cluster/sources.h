@@ -1,8 +1,5 @@
 /* sources.h - which nodes are leaves: the node attribute systole-RESOURCE-source says whom one replicates from, and systole-RESOURCE-delay how much later. */
-#ifndef SYSTOLE_RUN_CLUSTER_SOURCES_H
-#define SYSTOLE_RUN_CLUSTER_SOURCES_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -11,5 +8,3 @@ void sources_observe(struct context *ctx, bool peers,
 		     struct facts *facts); /* before the peers: says in ctx whether it is known who votes */
 /* Tells whether this node has the attribute of a witness. ask: the CIB, and not only what an earlier action has read there. */
 bool witness_is_marked(struct context *ctx, bool ask);
-
-#endif

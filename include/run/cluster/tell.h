@@ -1,6 +1,5 @@
 /* tell.h - what a recurring monitor tells Pacemaker, and when. */
-#ifndef SYSTOLE_RUN_CLUSTER_TELL_H
-#define SYSTOLE_RUN_CLUSTER_TELL_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
@@ -12,5 +11,3 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 void tell_stopped(struct context *ctx);
 /* Pacemaker does not know what is here: of what it was told it may have forgotten everything. */
 void tell_anew(struct context *ctx);
-
-#endif

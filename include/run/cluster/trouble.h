@@ -1,6 +1,5 @@
 /* trouble.h - what this node says to whoever asks `systole`: attributes that are in no CIB, so that no change of them makes Pacemaker calculate anew. */
-#ifndef SYSTOLE_RUN_CLUSTER_TROUBLE_H
-#define SYSTOLE_RUN_CLUSTER_TROUBLE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
@@ -18,5 +17,3 @@ char *explain_others(struct context *ctx);
 void explain_no_more(struct context *ctx);
 /* Why a start has failed, of which Pacemaker keeps 128 bytes. It stands until one succeeds. */
 void explain_start(struct context *ctx, const struct verdict *verdict);
-
-#endif

@@ -3,8 +3,7 @@
  * A look reads each server in a snapshot. A match proves equality, and a mismatch nothing, because the snapshots are of different moments.
  * Only a pin proves a difference: it holds one row still on the reference while the nodes are read. A client would notice that if a
  * node is far, so for such a node only a row is pinned that has not changed in any of several looks. */
-#ifndef SYSTOLE_RUN_COMPARE_CHUNK_PROOF_H
-#define SYSTOLE_RUN_COMPARE_CHUNK_PROOF_H
+#pragma once
 
 #include <stdint.h>
 
@@ -20,5 +19,3 @@ uint64_t chunk_prove(struct sessions *sessions, uint64_t nodes, const struct com
 /* Pins the rows that meet `condition` once. Returns the nodes for which that gave an answer, and in *ret_differing those that differ. */
 uint64_t row_pin(struct sessions *sessions, uint64_t nodes, const struct compared_table *table, const char *condition,
 		 uint64_t *ret_differing);
-
-#endif

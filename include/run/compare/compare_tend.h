@@ -1,9 +1,6 @@
 /* compare_tend.h - a monitor's part in the background comparison. Twice a minute it keeps a copy of the results. On the primary it starts
  * the worker when a pass is due. On a replica it notes whether the results make this node a diverged one. */
-#ifndef SYSTOLE_RUN_COMPARE_COMPARE_TEND_H
-#define SYSTOLE_RUN_COMPARE_COMPARE_TEND_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/compare/roster.h"
@@ -14,5 +11,3 @@ typedef void compare_also_function(struct context *ctx, const struct peer_facts 
 
 /* is_open: this is a primary that takes writes. It may close the context's connections. */
 void compare_tend(struct context *ctx, const struct facts *facts, bool is_open, compare_also_function *also);
-
-#endif

@@ -1,7 +1,6 @@
 /* comparer.h - the worker systole-compare, which makes one pass over all tables at a slow pace. It runs on the primary, and in an adoption
  * on one of the nodes. It only publishes what it finds: each replica draws its own conclusion, see compare_tend.h. */
-#ifndef SYSTOLE_RUN_COMPARE_COMPARER_H
-#define SYSTOLE_RUN_COMPARE_COMPARER_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -13,5 +12,3 @@
 void comparer_start(struct context *ctx, const struct peer_facts *reference);
 /* Tells the worker to end after its present step. What that step finds is dropped. */
 void comparer_end(const struct context *ctx);
-
-#endif

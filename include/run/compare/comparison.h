@@ -10,10 +10,8 @@
  *             compare_step_clear(&step);
  *     }
  */
-#ifndef SYSTOLE_RUN_COMPARE_COMPARISON_H
-#define SYSTOLE_RUN_COMPARE_COMPARISON_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -45,5 +43,3 @@ void comparison_hurry(struct comparison *comparison);
  * ret->next is always further than `place`, unless ret->table is NULL. If no node could be compared, it is the next table. A node that has
  * differed in one chunk is still compared in the next. The caller clears *ret. */
 void comparison_step(struct comparison *comparison, const struct compare_place *place, struct compare_step *ret);
-
-#endif

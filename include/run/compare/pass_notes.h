@@ -1,9 +1,6 @@
 /* pass_notes.h - the two files of the background comparison that hold keys. Keys are the user's data: only root reads these files, and no
  * key goes into a log or an attribute. */
-#ifndef SYSTOLE_RUN_COMPARE_PASS_NOTES_H
-#define SYSTOLE_RUN_COMPARE_PASS_NOTES_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/compare/results.h"
 #include "run/node/context.h"
@@ -16,5 +13,3 @@ void place_load(const struct context *ctx, const struct compare_results *results
 /* Stores the keys of the differences that a step has found. is_news: they are logged, too. `names` are those of its findings. */
 void differences_note(const struct context *ctx, const struct compare_step *step, const char *const *names, const char *reference,
 		      bool is_news);
-
-#endif

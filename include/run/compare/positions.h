@@ -2,8 +2,7 @@
  *
  * While the reference holds something still, a node that has passed both positions_await_held() and, after it was read,
  * positions_await_contained() has applied each change of it that the reference has, and no other. */
-#ifndef SYSTOLE_RUN_COMPARE_POSITIONS_H
-#define SYSTOLE_RUN_COMPARE_POSITIONS_H
+#pragma once
 
 #include <stdint.h>
 
@@ -17,5 +16,3 @@ uint64_t positions_await_held(struct sessions *sessions, uint64_t nodes);
 uint64_t positions_await_contained(struct sessions *sessions, uint64_t nodes);
 /* Lets the nodes drop out whose position may count changes that they have not made: their replication is stopped, or filtered. */
 uint64_t positions_trusted(struct sessions *sessions, uint64_t nodes);
-
-#endif

@@ -1,9 +1,7 @@
 /* reads_counter.h - counts the rows that a comparison reads, and tells the warmers: see core/compare/compared_reads.h. A failure costs at
  * most some needless warming, so none is reported. */
-#ifndef SYSTOLE_RUN_COMPARE_READS_COUNTER_H
-#define SYSTOLE_RUN_COMPARE_READS_COUNTER_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/compare/compared_reads.h"
@@ -22,5 +20,3 @@ void reads_counter_close(struct reads_counter *counter);
 
 /* Reads the newest count, and keeps a copy on this node, because the node that publishes it may fail. The caller clears. */
 void compared_reads_load(const struct context *ctx, struct compared_reads *ret);
-
-#endif

@@ -1,8 +1,6 @@
 /* roster.h - the nodes as the background comparison sees them: what each publishes of its role and of its pages. */
-#ifndef SYSTOLE_RUN_COMPARE_ROSTER_H
-#define SYSTOLE_RUN_COMPARE_ROSTER_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/compare/results.h"
@@ -28,5 +26,3 @@ uint64_t roster_checked_at(const struct roster *roster);
 const struct peer_facts *roster_replica(const struct roster *roster, const char *name);
 /* Lists the names of all such replicas, and returns how many there are. They point into the roster. */
 size_t roster_replicas(const struct roster *roster, const char *names[static RESULTS_NODES_MAX]);
-
-#endif

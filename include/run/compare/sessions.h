@@ -3,10 +3,8 @@
  * A set of nodes is a number with one bit for each. Each function takes the nodes that still take part, and returns those that do so
  * afterwards. A node that drops out keeps the cause. If the reference fails, all drop out. For no nodes, nothing is asked. So a protocol is
  * a plain list of calls, and a node that is left at its end has passed each of them. */
-#ifndef SYSTOLE_RUN_COMPARE_SESSIONS_H
-#define SYSTOLE_RUN_COMPARE_SESSIONS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -92,5 +90,3 @@ uint64_t sessions_end(struct sessions *sessions, uint64_t nodes);
 
 /* Pauses for at least `ms`, and at most twice as long, so that a look does not keep time with a client. */
 void sessions_pause(struct sessions *sessions, uint64_t ms);
-
-#endif

@@ -2,10 +2,8 @@
  *
  * It opens only tables whose engine is compared: a server writes a transaction when it first opens a MEMORY table, and other engines may
  * reach far. */
-#ifndef SYSTOLE_RUN_COMPARE_TABLE_H
-#define SYSTOLE_RUN_COMPARE_TABLE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/compare/layout.h"
@@ -42,5 +40,3 @@ void table_forget(struct compared_table *table);
 /* Keeps DDL from the reference's table until its transaction ends, and confirms that the layout is still the table's. A table
  * that has no row locks is kept from all writers for that time. */
 uint64_t table_hold(struct sessions *sessions, uint64_t nodes, const struct compared_table *table);
-
-#endif

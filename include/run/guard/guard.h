@@ -1,9 +1,6 @@
 /* guard.h - the guard, a detached process beside each server. It keeps clients away from a primary that has dropped out of the cluster,
  * and kills one that is superseded. No acknowledged write depends on the guard, only where clients arrive and what they read. */
-#ifndef SYSTOLE_RUN_GUARD_GUARD_H
-#define SYSTOLE_RUN_GUARD_GUARD_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "run/node/context.h"
 
@@ -13,5 +10,3 @@
 void guard_tend(struct context *ctx, bool primary);
 /* Tells the guard to exit, by removing its marker file. Call it when the server has stopped. */
 void guard_end(struct context *ctx);
-
-#endif

@@ -1,6 +1,5 @@
 /* guard_address.h - whether the virtual IP can run on this node. The guard only looks; the monitors act on it. */
-#ifndef SYSTOLE_RUN_GUARD_GUARD_ADDRESS_H
-#define SYSTOLE_RUN_GUARD_GUARD_ADDRESS_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -13,5 +12,3 @@ struct address_watch {
 /* Looks at the interfaces of the virtual IPs, and keeps address_fault_file up to date. Call it once a second. For `places` see
  * struct cluster_clone. */
 void address_watch(struct address_watch *watch, struct context *ctx, const char *places, bool primary);
-
-#endif

@@ -1,6 +1,5 @@
 /* guard_links.h - the guard names bad links, and holds back elections while only they keep a working primary out of the cluster. */
-#ifndef SYSTOLE_RUN_GUARD_GUARD_LINKS_H
-#define SYSTOLE_RUN_GUARD_GUARD_LINKS_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/health/links.h"
@@ -25,5 +24,3 @@ void link_watch(struct link_watch *watch, struct context *ctx, const char *prima
 void link_watch_sleep(struct link_watch *watch, struct context *ctx, const char *primary, uint64_t until_ms);
 /* Withdraws what link_watch() has published. */
 void link_watch_end(struct link_watch *watch, struct context *ctx);
-
-#endif

@@ -1,7 +1,6 @@
 /* guard_local.h - stops what a packet filter cannot stop on a suspended primary: clients on the unix socket, and commits that wait for no
  * replica, such as those of events with durability=async. It changes no variable of the server. */
-#ifndef SYSTOLE_RUN_GUARD_GUARD_LOCAL_H
-#define SYSTOLE_RUN_GUARD_GUARD_LOCAL_H
+#pragma once
 
 #include "core/health/decide_guard.h"
 #include "run/node/context.h"
@@ -13,9 +12,7 @@ struct guard_local {
 };
 
 /* Carries out the action, and is called at every look. Fails while a commit could succeed, or the socket could not be closed. */
-int guard_local_apply(struct guard_local *local, struct context *ctx, const struct proc *server, const struct record *record,
-		      enum guard_local_action action, struct error *err);
+[[nodiscard]] int guard_local_apply(struct guard_local *local, struct context *ctx, const struct proc *server, const struct record *record,
+				    enum guard_local_action action, struct error *err);
 /* Releases the lock. The socket gets its name back when the packet filter is removed. */
 void guard_local_end(struct guard_local *local);
-
-#endif

@@ -1,6 +1,5 @@
 /* guard_peers.h - what the guard finds out about the other nodes while Corosync cannot tell. */
-#ifndef SYSTOLE_RUN_GUARD_GUARD_PEERS_H
-#define SYSTOLE_RUN_GUARD_GUARD_PEERS_H
+#pragma once
 
 #include "base/str.h"
 #include "core/facts/facts.h"
@@ -44,5 +43,3 @@ void guard_peers_forget_answers(struct guard_peers *peers);
 bool guard_peers_keep_epoch(const struct guard_peers *peers, struct context *ctx, const struct local_state *local, uint64_t needed);
 /* Makes a replica's receiver reconnect about once a second while its source is silent. TCP's back-off would double the outage. */
 void guard_peers_reconnect(const struct guard_peers *peers, struct context *ctx);
-
-#endif

@@ -1,6 +1,5 @@
 /* guard_probes.h - brings the results of the replicas' probes to the primary, whose monitor reports them. It moves nothing. */
-#ifndef SYSTOLE_RUN_GUARD_GUARD_PROBES_H
-#define SYSTOLE_RUN_GUARD_GUARD_PROBES_H
+#pragma once
 
 #include <stdint.h>
 #include <sys/types.h>
@@ -22,5 +21,3 @@ void guard_probes_publish(struct guard_probes *probes, struct context *ctx);
 void guard_probes_collect(struct context *ctx, uint64_t epoch);
 /* Withdraws this node's result. */
 void guard_probes_end(struct guard_probes *probes, struct context *ctx);
-
-#endif

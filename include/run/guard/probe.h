@@ -1,7 +1,6 @@
 /* probe.h - logs in to the primary through its virtual IPs, as a client would, and reads its position. It writes nothing there, so it
  * learns from the server's counters whether the writes of clients fail. */
-#ifndef SYSTOLE_RUN_GUARD_PROBE_H
-#define SYSTOLE_RUN_GUARD_PROBE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -20,5 +19,3 @@ struct probe_order {
 
 /* Carries out a probe_order, and writes probe_file and probed_file. It takes seconds if it fails, so call it in a process of its own. */
 void probe_run(void *data);
-
-#endif

@@ -1,7 +1,6 @@
 /* hook.h - has the administrator's program on_role_change called for this node's newest role. A detached worker runs it, so no action
  * waits for the program, or fails for it. */
-#ifndef SYSTOLE_RUN_HOOK_HOOK_H
-#define SYSTOLE_RUN_HOOK_HOOK_H
+#pragma once
 
 #include "core/report/role_call.h"
 #include "run/node/context.h"
@@ -15,6 +14,4 @@ void hook_confirm(struct context *ctx);
 /* Returns why the open call has not succeeded, or NULL. The caller frees. */
 char *hook_failure(const struct context *ctx);
 /* Checks that the program, if there is one, may be run on this node. */
-int hook_check(const struct config *config, struct error *err);
-
-#endif
+[[nodiscard]] int hook_check(const struct config *config, struct error *err);

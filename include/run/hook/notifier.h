@@ -1,7 +1,6 @@
 /* notifier.h - has `systole metrics --notify` look for what an alert's recipients are to be told, so that an alert needs no set-up beside
  * itself. It sends nothing, and no action waits for it. In a cluster without an alert it does nothing. */
-#ifndef SYSTOLE_RUN_HOOK_NOTIFIER_H
-#define SYSTOLE_RUN_HOOK_NOTIFIER_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -13,5 +12,3 @@ void notifier_wake(struct context *ctx);
 void notifier_tend(struct context *ctx);
 /* Notes that a look has begun on this node. */
 void notifier_look_note(void);
-
-#endif

@@ -1,8 +1,5 @@
 /* archiver_status.h - the local file with the archiver's last status. It never touches the archive itself. */
-#ifndef SYSTOLE_RUN_NODE_ARCHIVER_STATUS_H
-#define SYSTOLE_RUN_NODE_ARCHIVER_STATUS_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/archive/archiver_status.h"
@@ -10,6 +7,4 @@
 
 /* Reads the status that this node's archiver has last written. Returns false if the node archives nothing. */
 bool archiver_status_read(const struct context *ctx, struct archiver_status *ret);
-int archiver_status_write(const struct context *ctx, const struct archiver_status *status, struct error *err);
-
-#endif
+[[nodiscard]] int archiver_status_write(const struct context *ctx, const struct archiver_status *status, struct error *err);

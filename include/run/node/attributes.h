@@ -1,6 +1,5 @@
 /* attributes.h - sets and reads the node attributes of attribute_table.h. */
-#ifndef SYSTOLE_RUN_NODE_ATTRIBUTES_H
-#define SYSTOLE_RUN_NODE_ATTRIBUTES_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/report/attribute_table.h"
@@ -10,7 +9,8 @@
 /* Returns a deadline for one call about attributes, in a monitor, a worker or a command. */
 uint64_t attributes_deadline_ms(const struct context *ctx);
 /* Sets this node's attribute; NULL or "" removes it. */
-int attribute_set(const struct context *ctx, enum attribute attribute, const char *value, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int attribute_set(const struct context *ctx, enum attribute attribute, const char *value, uint64_t deadline_ms,
+				struct error *err);
 /* Reads the attribute of all nodes that have it. */
 int attribute_query(const char *resource, enum attribute attribute, uint64_t deadline_ms, struct attr_values *ret);
 /* Sets an attribute that has a copy, if its value has changed. A change in the numbers of a sentence waits for up to half a minute.
@@ -32,5 +32,3 @@ void attributes_withdraw(struct context *ctx);
 #define ATTRIBUTE_UNSURE "?" /* noted in place of a value whose update has failed */
 /* Logs a failed update of an attribute, and forgets the value that `file` has noted, because the update may still take effect. */
 void attribute_update_failed(const struct context *ctx, const char *name, const char *file, const struct error *why);
-
-#endif

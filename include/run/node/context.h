@@ -1,8 +1,6 @@
 /* context.h - what one action carries along: configuration, deadline, the open connection, what it has done so far. */
-#ifndef SYSTOLE_RUN_NODE_CONTEXT_H
-#define SYSTOLE_RUN_NODE_CONTEXT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -103,16 +101,16 @@ struct context {
 };
 
 /* With the parameters as they are given; what runs may have others, see run/node/parameters.h. */
-int context_open(struct context *ctx, char *const *env, struct error *err);
+[[nodiscard]] int context_open(struct context *ctx, char *const *env, struct error *err);
 /* kept, refused: see config_load_over(). */
-int context_open_over(struct context *ctx, char *const *env, char *const *kept, const char *refused, struct error *err);
+[[nodiscard]] int context_open_over(struct context *ctx, char *const *env, char *const *kept, const char *refused, struct error *err);
 /* For stop when the configuration was never valid: what can be known without it. */
-int context_open_bare(struct context *ctx, char *const *env, struct error *err);
+[[nodiscard]] int context_open_bare(struct context *ctx, char *const *env, struct error *err);
 /* By hand, Pacemaker has to be asked which node this is, and of how many. */
-int context_join(struct context *ctx, char *const *env, struct error *err);
+[[nodiscard]] int context_join(struct context *ctx, char *const *env, struct error *err);
 void context_close(struct context *ctx);
 /* Reads the credentials file, and wipes what was read before. Not for a copy of a context, which shares the accounts. */
-int context_read_credentials(struct context *ctx, struct error *err);
+[[nodiscard]] int context_read_credentials(struct context *ctx, struct error *err);
 /* Returns the text of a new node's credentials file with passwords in its empty places, as that reads it; NULL: it is read as it is. The caller
  * wipes and frees. */
 char *context_credentials_derived(const struct context *ctx, const char *text);
@@ -122,41 +120,39 @@ void context_default_credentials(struct context *ctx);
 void context_hurry(struct context *ctx, bool quorum);
 
 /* The administration connection, opened when needed. */
-enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, struct error *err);
 /* For what the administration account may not do. False: root has a password, and the connection is as it was. */
 bool context_as_root(struct context *ctx);
 void context_disconnect(struct context *ctx);
 
 /* Renders and runs a statement of the dialect on the administration connection. Arguments: name, text pairs, NULL at the end. */
-int context_do(struct context *ctx, enum statement statement, struct error *err, ...) __attribute__((sentinel));
+[[nodiscard]] int context_do(struct context *ctx, enum statement statement, struct error *err, ...) __attribute__((sentinel));
 /* The same on any connection, for those to whom refused and not answered is not the same. */
-enum sql_outcome context_run(struct context *ctx, struct sql *sql, enum statement statement, struct error *err, ...)
+[[nodiscard]] enum sql_outcome context_run(struct context *ctx, struct sql *sql, enum statement statement, struct error *err, ...)
     __attribute__((sentinel));
-enum sql_outcome context_query(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret, struct error *err, ...)
-    __attribute__((sentinel));
-enum sql_outcome context_run_text(struct context *ctx, struct sql *sql, const char *text, const struct statement_arg *args, size_t count,
-				  struct error *err);
+[[nodiscard]] enum sql_outcome context_query(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret,
+					     struct error *err, ...) __attribute__((sentinel));
+[[nodiscard]] enum sql_outcome context_run_text(struct context *ctx, struct sql *sql, const char *text, const struct statement_arg *args,
+						size_t count, struct error *err);
 /* The column "found" of a statement, where this server has it; NULL: nothing, or no answer. The caller frees. */
 char *context_found(struct context *ctx, struct sql *sql, enum statement statement);
 /* grants_missing() of the account of this session; NULL also without an answer. */
 char *context_lacks(struct context *ctx, struct sql *sql, const char *const *grants);
 /* Opens a session as all of the agent's are opened. Of two passwords, the one that the server has taken is the account's from here on. */
-enum sql_outcome session_open_as(struct account *account, struct sql_target *target, uint64_t deadline_ms, struct sql **ret,
-				 struct error *err);
+[[nodiscard]] enum sql_outcome session_open_as(struct account *account, struct sql_target *target, uint64_t deadline_ms, struct sql **ret,
+					       struct error *err);
 /* Takes the dialect of the context's connection, and closes one to a server that is too old. */
-enum sql_outcome dialect_of_connection(struct context *ctx, struct error *err);
+[[nodiscard]] enum sql_outcome dialect_of_connection(struct context *ctx, struct error *err);
 
 /* The server's process: by its marker, else by its working directory. pid 0: none, or one that is not ours, see `stranger`. */
-int context_find_server(struct context *ctx, struct error *err);
+[[nodiscard]] int context_find_server(struct context *ctx, struct error *err);
 /* Returns a text that names that process, and no later one. The caller frees. */
 char *context_process(const struct context *ctx);
 /* From `binary --version`: before there is a connection. */
-int context_find_dialect(struct context *ctx, struct error *err);
+[[nodiscard]] int context_find_dialect(struct context *ctx, struct error *err);
 
 /* The guard appends this to the name of the server's socket while clients must stay away. The agent's connections find it there. */
 #define SOCKET_SUSPENDED ".suspended"
 
 /* Ends a detached process of ours, if the marker names one that lives, and removes the marker. */
-int detached_kill(struct context *ctx, const char *marker, struct error *err);
-
-#endif
+[[nodiscard]] int detached_kill(struct context *ctx, const char *marker, struct error *err);

@@ -1,6 +1,5 @@
 /* contract.h - what every agent says and asks in the same way, because the OCF Resource Agent API or Pacemaker wants it so. */
-#ifndef SYSTOLE_RUN_NODE_CONTRACT_H
-#define SYSTOLE_RUN_NODE_CONTRACT_H
+#pragma once
 
 #include "base/error.h"
 
@@ -11,6 +10,4 @@ char *tell_within_limit(const char *text);
 /* "": nothing is printed. */
 void exit_reason_print(char *const *env, const char *reason, unsigned int remedy);
 /* Whether it is a version of the API that the agents speak. */
-int version_check(char *const *env, struct error *err);
-
-#endif
+[[nodiscard]] int version_check(char *const *env, struct error *err);

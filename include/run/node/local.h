@@ -1,7 +1,6 @@
 /* local.h - what a node must still know after a power cut: what it has promised, and whether it was the primary. One line in
  * /var/lib/systole/RESOURCE/local. It never guesses: a file that cannot be read is an error, and nothing in it is ever lowered. */
-#ifndef SYSTOLE_RUN_NODE_LOCAL_H
-#define SYSTOLE_RUN_NODE_LOCAL_H
+#pragma once
 
 #include <stdint.h>
 
@@ -18,16 +17,14 @@ struct local_state {
 	struct record record;	/* the newest seen */
 	struct identity identity;
 };
-int local_read(const struct context *ctx, struct local_state *ret, struct error *err);
+[[nodiscard]] int local_read(const struct context *ctx, struct local_state *ret, struct error *err);
 
 /* Each returns once it is on the disk. */
-int local_promise(const struct context *ctx, uint64_t epoch, struct error *err);
-int local_keep_record(const struct context *ctx, const struct record *record, struct error *err); /* if it is newer */
-int local_keep_identity(const struct context *ctx, const struct identity *identity, struct error *err);
+[[nodiscard]] int local_promise(const struct context *ctx, uint64_t epoch, struct error *err);
+[[nodiscard]] int local_keep_record(const struct context *ctx, const struct record *record, struct error *err); /* if it is newer */
+[[nodiscard]] int local_keep_identity(const struct context *ctx, const struct identity *identity, struct error *err);
 /* record: of this promotion, or one of epoch 0: none. Refused when a newer one is stored. */
-int local_take_role(const struct context *ctx, uint64_t epoch, const struct record *record, struct error *err);
-int local_drop_role(const struct context *ctx, struct error *err);
+[[nodiscard]] int local_take_role(const struct context *ctx, uint64_t epoch, const struct record *record, struct error *err);
+[[nodiscard]] int local_drop_role(const struct context *ctx, struct error *err);
 /* Tries whether a promise could be stored now, and reserves the room for it. What the file says does not change. */
-int local_rehearse(const struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int local_rehearse(const struct context *ctx, struct error *err);

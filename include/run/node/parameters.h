@@ -1,16 +1,13 @@
 /* parameters.h - the parameters of before: what runs goes on with them where those of now cannot be taken, or no server starts with them. It
  * never goes back to an earlier data directory. */
-#ifndef SYSTOLE_RUN_NODE_PARAMETERS_H
-#define SYSTOLE_RUN_NODE_PARAMETERS_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/config/events.h"
 #include "run/node/context.h"
 
 /* context_open() with the parameters that are in force; config.doubt says why they are not those that are given. */
-int parameters_open(struct context *ctx, char *const *env, struct error *err);
+[[nodiscard]] int parameters_open(struct context *ctx, char *const *env, struct error *err);
 /* A server runs with them. */
 void parameters_keep(const struct context *ctx);
 /* COMPAT 0.6.0: Returns an earlier action's environment with the parameters that the last monitor had. argv_free() frees it. */
@@ -32,5 +29,3 @@ bool parameters_go_back(struct context *ctx, const char *reason);
 void parameters_try_anew(const struct context *ctx);
 /* Notes what these options configure for the event scheduler, and returns it. The option file may be edited while the server runs. */
 enum scheduler scheduler_remember(const struct context *ctx, const struct user_options *options);
-
-#endif

@@ -1,7 +1,6 @@
 /* rebuilds.h - the causes for which this node was rebuilt after it had diverged. The list begins anew at a promotion, at a rebuild
  * that a person asks for, and after 40 days without a rebuild, so that a monthly job counts, too. */
-#ifndef SYSTOLE_RUN_NODE_REBUILDS_H
-#define SYSTOLE_RUN_NODE_REBUILDS_H
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
@@ -10,6 +9,4 @@
 /* Fills in rebuilds, rebuilds_alike and rebuild_cause. */
 void rebuilds_observe(const struct context *ctx, struct facts *facts);
 /* Adds a rebuild to the list. */
-int rebuilds_add(const struct context *ctx, const char *cause, struct error *err);
-
-#endif
+[[nodiscard]] int rebuilds_add(const struct context *ctx, const char *cause, struct error *err);

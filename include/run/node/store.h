@@ -1,6 +1,5 @@
 /* store.h - what a node stores of a resource: where each file is, how long it lasts, and what it means. */
-#ifndef SYSTOLE_RUN_NODE_STORE_H
-#define SYSTOLE_RUN_NODE_STORE_H
+#pragma once
 
 #include <stddef.h>
 
@@ -60,10 +59,10 @@ enum note_id {
 
 const char *note_path(const struct context *ctx, enum note_id note);
 /* Reads a note; *ret_text is NULL if there is none. Fails if that is unknown, or the note is longer than its row allows. The caller frees. */
-int note_read(const struct context *ctx, enum note_id note, char **ret_text, struct error *err);
+[[nodiscard]] int note_read(const struct context *ctx, enum note_id note, char **ret_text, struct error *err);
 /* Returns a note on which no permission depends: NULL also if it cannot be read. The caller frees. */
 char *note_get(const struct context *ctx, enum note_id note);
-int note_set(const struct context *ctx, enum note_id note, const char *text, struct error *err);
+[[nodiscard]] int note_set(const struct context *ctx, enum note_id note, const char *text, struct error *err);
 void note_remove(const struct context *ctx, enum note_id note);
 enum presence note_exists(const struct context *ctx, enum note_id note);
 /* Returns the time since a note was last set; UINT64_MAX: never, or unknown. */
@@ -78,18 +77,16 @@ void store_close(struct context *ctx);
 char *store_resources(enum store_lifetime lifetime);
 
 /* The directory, for those who make a file by other means than below. The data directory is never made. */
-int store_make(const struct context *ctx, enum store_lifetime lifetime, struct error *err);
+[[nodiscard]] int store_make(const struct context *ctx, enum store_lifetime lifetime, struct error *err);
 /* A file for root only, and its directory. */
-int store_write(const struct context *ctx, const char *path, const char *text, struct error *err);
+[[nodiscard]] int store_write(const struct context *ctx, const char *path, const char *text, struct error *err);
 /* The same, and on its disk when this returns. Something depends on such a file, so a failure is logged if err is NULL. */
-int store_write_durably(const struct context *ctx, const char *path, const char *text, struct error *err);
+[[nodiscard]] int store_write_durably(const struct context *ctx, const char *path, const char *text, struct error *err);
 /* For a note that nothing depends on: NULL also when it cannot be read, or is longer than max. The caller frees. */
 char *store_read(const char *path, size_t max);
 void store_remove(const char *path);
 /* Destructive: a directory of the table with all that is in it. */
-int store_remove_tree(const char *path, struct error *err);
+[[nodiscard]] int store_remove_tree(const char *path, struct error *err);
 
 /* The rows of doc/reference/files.md. The caller frees. */
 char *store_table(void);
-
-#endif

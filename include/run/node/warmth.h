@@ -1,6 +1,5 @@
 /* warmth.h - the file in which the warmer tells the monitor how warm the buffer pool is. */
-#ifndef SYSTOLE_RUN_NODE_WARMTH_H
-#define SYSTOLE_RUN_NODE_WARMTH_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -10,5 +9,3 @@ void warmth_write(const struct context *ctx, const char *word, uint64_t pause_ms
 char *warmth_read(const struct context *ctx, uint64_t *ret_due_ms);
 /* Returns the word that this node is to publish, or "". The caller frees. */
 char *warmth_text(const struct context *ctx, const struct facts *facts);
-
-#endif

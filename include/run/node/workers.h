@@ -1,6 +1,5 @@
 /* workers.h - starts, watches and ends the processes of worker_table.h. Each is a process of its own, so that none holds up another. */
-#ifndef SYSTOLE_RUN_NODE_WORKERS_H
-#define SYSTOLE_RUN_NODE_WORKERS_H
+#pragma once
 
 #include "core/report/worker_table.h"
 #include "run/node/context.h"
@@ -21,7 +20,7 @@ bool worker_runs(const struct context *ctx, enum worker_id id);
 /* Tells a worker to end, and forgets its purpose and its failures. It does not wait. */
 void worker_stop(const struct context *ctx, enum worker_id id);
 /* Kills a worker with all that it has started, and waits for its end. Destructive. */
-int worker_abort(struct context *ctx, enum worker_id id, struct error *err);
+[[nodiscard]] int worker_abort(struct context *ctx, enum worker_id id, struct error *err);
 /* Returns a message about the first worker that cannot start, keeps crashing or hangs, or NULL. The caller frees. */
 char *workers_trouble(const struct context *ctx);
 
@@ -40,5 +39,3 @@ bool worker_is_wanted(const struct context *ctx, enum worker_id id);
 /* Tells a worker whether to go on. An occasional one ends when an upgrade replaces its program. A resident one goes on until a monitor has
  * started its successor, because in maintenance no monitor comes. */
 bool worker_goes_on(const struct context *ctx, enum worker_id id);
-
-#endif

@@ -1,7 +1,6 @@
 /* objects_compare.h - compares all that an application can notice besides rows: accounts, schemas, routines, views, triggers, events,
  * sequences and the whole definitions of tables. It writes nothing, and knows nothing of Pacemaker. */
-#ifndef SYSTOLE_RUN_OBJECTS_OBJECTS_COMPARE_H
-#define SYSTOLE_RUN_OBJECTS_OBJECTS_COMPARE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/objects/object_findings.h"
@@ -20,5 +19,3 @@ struct objects_request {
 /* Returns one element for each node. It cannot fail: what went wrong is a gap. The caller frees with objects_findings_free(). */
 struct object_findings *objects_compare(struct context *ctx, const struct objects_request *request);
 void objects_findings_free(struct object_findings *findings, size_t count);
-
-#endif

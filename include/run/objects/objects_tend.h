@@ -1,6 +1,5 @@
 /* objects_tend.h - compares the nodes' objects in the background, and publishes what was found. No node is barred or rebuilt for that. */
-#ifndef SYSTOLE_RUN_OBJECTS_OBJECTS_TEND_H
-#define SYSTOLE_RUN_OBJECTS_OBJECTS_TEND_H
+#pragma once
 
 #include "run/compare/roster.h"
 #include "run/objects/objects_compare.h"
@@ -8,7 +7,5 @@
 /* Starts the worker if the last comparison is old, or was with another reference or other data. A monitor of the node that compares calls it. */
 void objects_tend(struct context *ctx, const struct peer_facts *reference, const struct roster *roster);
 /* Publishes the findings of a comparison of all objects that began at `began_at`, in this node's attribute. */
-int objects_publish(const struct context *ctx, const struct objects_request *request, const struct object_findings *findings,
-		    uint64_t began_at, struct error *err);
-
-#endif
+[[nodiscard]] int objects_publish(const struct context *ctx, const struct objects_request *request, const struct object_findings *findings,
+				  uint64_t began_at, struct error *err);

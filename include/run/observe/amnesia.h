@@ -1,8 +1,6 @@
 /* amnesia.h - finds out whether this node may have forgotten commits, and remembers that until it has caught up (rule 18). */
-#ifndef SYSTOLE_RUN_OBSERVE_AMNESIA_H
-#define SYSTOLE_RUN_OBSERVE_AMNESIA_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -10,7 +8,7 @@
 #include "run/node/context.h"
 
 /* Notes a cause durably. An earlier note keeps its graver cause and its later epoch. */
-int amnesia_note(const struct context *ctx, enum amnesia cause, uint64_t epoch, struct error *err);
+[[nodiscard]] int amnesia_note(const struct context *ctx, enum amnesia cause, uint64_t epoch, struct error *err);
 /* Adds the amnesia of a running server to the facts. The first look at a process may begin it, and any look may end it. promised: by the
  * local file. */
 void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, struct facts *facts);
@@ -18,5 +16,3 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 void power_safety_say(const struct context *ctx, const struct facts *facts);
 /* Returns what a server lacks of the position that it had before its start; "": nothing. NULL: that cannot be told. The caller frees. */
 char *position_forgotten(const struct context *ctx, const struct gtid_set *held);
-
-#endif

@@ -1,8 +1,6 @@
 /* drain.h - a server that applies what it has received: how far it is, and which sessions hold that up. */
-#ifndef SYSTOLE_RUN_OBSERVE_DRAIN_H
-#define SYSTOLE_RUN_OBSERVE_DRAIN_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -15,12 +13,10 @@
 void drain_observe(struct context *ctx, unsigned int look, struct server_facts *server);
 uint64_t drain_took(const struct drain *drain); /* ms in which this action has seen something that was yet to be applied */
 /* First the sessions that have something under way, then all: which of them holds the lock not every server says. */
-int holders_cut(struct context *ctx, const char *reason, struct error *err);
+[[nodiscard]] int holders_cut(struct context *ctx, const char *reason, struct error *err);
 /* Kills a session. It is counted once, though one that is slow to end is killed again. */
-enum sql_outcome session_kill(struct context *ctx, const char *id, struct error *err);
+[[nodiscard]] enum sql_outcome session_kill(struct context *ctx, const char *id, struct error *err);
 
 /* Rows of a list of sessions: id, user, host, busy, seconds. */
 bool session_may_hold(const struct context *ctx, const struct sql_rows *rows, size_t row);
 void session_cut(struct context *ctx, const struct sql_rows *rows, size_t row);
-
-#endif

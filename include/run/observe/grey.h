@@ -1,9 +1,6 @@
 /* grey.h - from monitor to monitor: whether clients that wait for their writes get on, or a replica's appliers.
  * Nothing is asked for, and nothing kept, while nobody waits. */
-#ifndef SYSTOLE_RUN_OBSERVE_GREY_H
-#define SYSTOLE_RUN_OBSERVE_GREY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
@@ -17,8 +14,6 @@ bool appliers_hang(const struct context *ctx, struct facts *facts); /* of one th
 /* Tells whether a candidate's server has applied nothing and done no work for 20 s, by the calls so far. Fills in grey.statement. */
 bool appliers_are_wedged(struct context *ctx, struct facts *facts);
 /* Ends the sessions that have, or may have, the lock for which all writes wait. */
-int lockers_cut(struct context *ctx, const struct facts *facts, const char *reason, struct error *err);
+[[nodiscard]] int lockers_cut(struct context *ctx, const struct facts *facts, const char *reason, struct error *err);
 /* STEP_UNTANGLE. What they have not committed is applied again. */
-int appliers_untangle(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int appliers_untangle(struct context *ctx, struct error *err);

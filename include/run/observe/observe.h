@@ -1,6 +1,5 @@
 /* observe.h - gathers the facts for a decision. It changes nothing in the server. */
-#ifndef SYSTOLE_RUN_OBSERVE_OBSERVE_H
-#define SYSTOLE_RUN_OBSERVE_OBSERVE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -9,5 +8,3 @@
 void observe(struct context *ctx, unsigned int look, struct facts *ret);
 /* The same, but what facts->server says stands, as long as the process lives. */
 void observe_others(struct context *ctx, unsigned int look, struct facts *facts);
-
-#endif

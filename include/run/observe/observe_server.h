@@ -1,8 +1,6 @@
 /* observe_server.h - what the local server says of itself, by its process and over SQL. */
-#ifndef SYSTOLE_RUN_OBSERVE_OBSERVE_SERVER_H
-#define SYSTOLE_RUN_OBSERVE_OBSERVE_SERVER_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -26,5 +24,3 @@ struct gtid_set *executed_now(struct context *ctx, struct error *err);
 enum sql_outcome follower_observe(struct context *ctx, struct server_facts *ret);
 /* Asks the connected local server the few questions that tell whether it replicates, or as the primary whether its commits end. */
 enum sql_outcome server_glance(struct context *ctx, struct facts *facts);
-
-#endif

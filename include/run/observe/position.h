@@ -1,6 +1,5 @@
 /* position.h - compares what a server has executed with what it had at the monitor before. */
-#ifndef SYSTOLE_RUN_OBSERVE_POSITION_H
-#define SYSTOLE_RUN_OBSERVE_POSITION_H
+#pragma once
 
 #include <stdint.h>
 
@@ -20,7 +19,7 @@ struct gtid_set *position_before(const struct context *ctx, const struct facts *
 void generation_observe(const struct context *ctx, struct facts *facts);
 /* Marks a replica as diverged if its rows come through a replication filter. Its position hides what it lacks, so the mark lasts. */
 void dropped_rows_observe(const struct context *ctx, struct facts *facts);
-int generation_store(const struct context *ctx, uint64_t generation, struct error *err);
+[[nodiscard]] int generation_store(const struct context *ctx, uint64_t generation, struct error *err);
 /* Notes that the comparison of rows makes this replica a diverged one. The note counts as long as the node has the data of this number. */
 void drift_store(const struct context *ctx, uint64_t data, const char *evidence);
 /* Sets what this node's copy of the results of comparisons says of this node: see results_facts_set().
@@ -33,6 +32,4 @@ void divergence_keep(struct context *ctx, const struct facts *facts);
 /* Removes both notes, for a node whose data is gone. */
 void divergence_note_remove(const struct context *ctx);
 /* Removes the marks of a diverged node whose data a backup has replaced. */
-int divergence_forget(const struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int divergence_forget(const struct context *ctx, struct error *err);

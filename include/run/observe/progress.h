@@ -1,6 +1,5 @@
 /* progress.h - follows from monitor to monitor whether a primary's writes end, and whether a replica catches up. It only reads. */
-#ifndef SYSTOLE_RUN_OBSERVE_PROGRESS_H
-#define SYSTOLE_RUN_OBSERVE_PROGRESS_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
@@ -8,5 +7,3 @@
 
 /* Returns the message for a stall of this node, or STEP_NONE. Call it once in each recurring monitor. */
 struct verdict progress_observe(struct context *ctx, const struct facts *facts);
-
-#endif

@@ -1,6 +1,5 @@
 /* watch.h - spares a primary with thousands of connections most listings of its sessions, while all is well. */
-#ifndef SYSTOLE_RUN_OBSERVE_WATCH_H
-#define SYSTOLE_RUN_OBSERVE_WATCH_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -9,5 +8,3 @@
 bool watch_recall(const struct context *ctx, struct facts *facts);
 /* Notes the result of STATEMENT_WATCH, if the sessions are many, none waits, and all replicas are ours. */
 void watch_remember(struct context *ctx, const struct facts *facts, uint64_t took_ms);
-
-#endif

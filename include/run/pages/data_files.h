@@ -1,9 +1,7 @@
 /* data_files.h - goes through InnoDB's files in a data directory, in an order that does not change, and with memory that does not grow. */
-#ifndef SYSTOLE_RUN_PAGES_DATA_FILES_H
-#define SYSTOLE_RUN_PAGES_DATA_FILES_H
+#pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #define DATA_FILE_MAX (2 * NAME_MAX + 2) /* bytes of "schema/table.ibd" */
@@ -34,5 +32,3 @@ void data_files_begin(struct data_files *walk, const char *datadir, const char *
  * so that it gets named. The text holds until the next call. */
 const char *data_files_next(struct data_files *walk);
 void data_files_end(struct data_files *walk);
-
-#endif

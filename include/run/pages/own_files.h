@@ -1,6 +1,5 @@
 /* own_files.h - asks the server which files in its data directory are its own. Anybody may have left others there. */
-#ifndef SYSTOLE_RUN_PAGES_OWN_FILES_H
-#define SYSTOLE_RUN_PAGES_OWN_FILES_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -10,5 +9,3 @@ void system_files_learn(struct context *ctx);
 char *system_files_load(const struct context *ctx);
 /* Tells whether the server uses this file, which is named as below the data directory. UNKNOWN: it does not answer. */
 enum tri file_is_the_servers(struct context *ctx, const char *file);
-
-#endif

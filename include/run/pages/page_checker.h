@@ -1,7 +1,6 @@
 /* page_checker.h - the worker systole-pages, which checks this node's pages: those that the server reports, all of them when a command
  * asks, and all of them once a day in the background. It only notes what it finds. The monitor acts on that. */
-#ifndef SYSTOLE_RUN_PAGES_PAGE_CHECKER_H
-#define SYSTOLE_RUN_PAGES_PAGE_CHECKER_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -11,5 +10,3 @@ void page_checker_tend(struct context *ctx, const struct facts *facts);
  * does not wait for that. */
 void page_checker_at_launch(struct context *ctx);
 void page_checker_end(const struct context *ctx);
-
-#endif

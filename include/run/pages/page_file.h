@@ -6,8 +6,7 @@
  * 2. The file says that it is in use.
  * 3. It is not a write that a crash has interrupted, and that the server will repeat.
  * 4. It stays the same for a second, in a file that still has its name. A read that meets a write may see parts of both. */
-#ifndef SYSTOLE_RUN_PAGES_PAGE_FILE_H
-#define SYSTOLE_RUN_PAGES_PAGE_FILE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -35,5 +34,3 @@ struct page_findings {
  * gives its room back, and the disk can be unmounted. */
 struct page_findings page_file_check(const char *datadir, const char *name, uint64_t first, uint64_t count,
 				     const struct page_evidence *evidence);
-
-#endif

@@ -1,7 +1,6 @@
 /* page_notes.h - what a node stores of the checks of its pages. Each note names the data that it is about, so that it counts no longer
  * once that has been replaced, by whatever means. */
-#ifndef SYSTOLE_RUN_PAGES_PAGE_NOTES_H
-#define SYSTOLE_RUN_PAGES_PAGE_NOTES_H
+#pragma once
 
 #include "core/pages/page_status.h"
 #include "run/node/context.h"
@@ -38,5 +37,3 @@ void damage_forget(const struct context *ctx);
 void pages_observe(const struct context *ctx, struct facts *facts);
 /* Sets the attribute from the notes, if it has changed. is_checking: a worker is at a check. renew: as for attribute_publish(). */
 void pages_publish(struct context *ctx, uint64_t data, bool is_checking, bool renew);
-
-#endif

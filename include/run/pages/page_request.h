@@ -3,8 +3,7 @@
  * The request is a lock in the node's server, which its next monitor sees at no extra cost. Its number is that of the session which holds
  * the lock, so it ends with whoever has asked. The node tells its progress and its result in the attribute systole-%:pages. A node of an
  * older release, and one on which no monitor runs, never takes a request up. */
-#ifndef SYSTOLE_RUN_PAGES_PAGE_REQUEST_H
-#define SYSTOLE_RUN_PAGES_PAGE_REQUEST_H
+#pragma once
 
 #include "core/pages/page_status.h"
 #include "run/node/context.h"
@@ -16,7 +15,8 @@ struct page_request {
 
 /* Asks a node, this one too. table: only the files of the tables with this name, in any schema, are needed; NULL: all. Fails if another
  * request is under way. */
-int page_request_begin(struct context *ctx, const struct peer_facts *node, const char *table, struct page_request *ret, struct error *err);
+[[nodiscard]] int page_request_begin(struct context *ctx, const struct peer_facts *node, const char *table, struct page_request *ret,
+				     struct error *err);
 /* Withdraws a request, answered or not. One that has not begun is fine. */
 void page_request_end(struct page_request *request);
 
@@ -24,5 +24,3 @@ void page_request_end(struct page_request *request);
 bool page_request_is_limited(struct context *ctx);
 /* Tells whether such a request needs this file, which is named as below the data directory. */
 bool page_request_needs(struct context *ctx, const char *file);
-
-#endif

@@ -1,6 +1,5 @@
 /* reported_pages.h - finds the pages that the server's error log calls damaged, and checks them in the files. */
-#ifndef SYSTOLE_RUN_PAGES_REPORTED_PAGES_H
-#define SYSTOLE_RUN_PAGES_REPORTED_PAGES_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -16,5 +15,3 @@ void reported_pages_check_at_launch(struct context *ctx, uint64_t data);
 bool damage_recheck(const struct context *ctx);
 /* The same, but it also reads such a table again, which may take long. */
 bool damage_watch(struct context *ctx);
-
-#endif

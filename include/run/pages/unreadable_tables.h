@@ -2,8 +2,7 @@
  *
  * Whoever compares rows names the node and the table in an attribute. That node then reads the table itself, and only a failure of that
  * read counts. So an old report, or one about data that was replaced since, does no harm. */
-#ifndef SYSTOLE_RUN_PAGES_UNREADABLE_TABLES_H
-#define SYSTOLE_RUN_PAGES_UNREADABLE_TABLES_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -15,5 +14,3 @@ bool unreadable_collect(const struct context *ctx, bool asks_cluster);
 void unreadable_check(struct context *ctx, uint64_t data);
 /* Reads a whole table, whose name is quoted. NO: it was read, or it is gone. UNKNOWN: the server does not say. */
 enum tri table_is_unreadable(struct context *ctx, const char *quoted);
-
-#endif

@@ -1,8 +1,5 @@
 /* aside.h - what is set aside before data is given up, and what becomes of it. */
-#ifndef SYSTOLE_RUN_PROVISION_ASIDE_H
-#define SYSTOLE_RUN_PROVISION_ASIDE_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/binlog/gtid.h"
@@ -29,18 +26,17 @@ struct errant {
 };
 /* When all of that are statements that change no data (OPTIMIZE, FLUSH, what a server writes by itself), the server forgets their numbers, and
  * keeps its data. *ret_done: false when it needs a copy. */
-int errant_forget(struct context *ctx, const struct facts *facts, const struct errant *errant, bool *ret_done, struct error *err);
+[[nodiscard]] int errant_forget(struct context *ctx, const struct facts *facts, const struct errant *errant, bool *ret_done,
+				struct error *err);
 /* All of the data is in the data directory, and can be replaced there: a redo log elsewhere would be applied to the files of the copy. */
-int data_is_together(struct context *ctx, struct error *err);
+[[nodiscard]] int data_is_together(struct context *ctx, struct error *err);
 /* Whatever it takes: for a server whose data is of no more use. */
-int server_down(struct context *ctx, struct error *err);
+[[nodiscard]] int server_down(struct context *ctx, struct error *err);
 /* Destructive: the binary logs with it are copied into the state directory, the server goes down, whatever it takes, and its data aside. For
  * when nothing else is in the way of a copy: tries that fail before that are many, and would fill the disk with logs. */
-int data_give_up(struct context *ctx, const struct errant *errant, struct error *err);
+[[nodiscard]] int data_give_up(struct context *ctx, const struct errant *errant, struct error *err);
 /* Destructive: what was loaded in part, into an empty server, is removed. */
-int half_give_up(struct context *ctx, struct error *err);
+[[nodiscard]] int half_give_up(struct context *ctx, struct error *err);
 /* Destructive: moves files on which no server starts out of the way, or goes on with a move that was interrupted. */
-int unusable_give_up(struct context *ctx, const struct facts *facts, struct error *err);
-int asides_drop(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int unusable_give_up(struct context *ctx, const struct facts *facts, struct error *err);
+[[nodiscard]] int asides_drop(struct context *ctx, struct error *err);

@@ -1,6 +1,5 @@
 /* aside_binlogs.h - binary logs outside of the data directory share the fate of the data that a copy replaces. */
-#ifndef SYSTOLE_RUN_PROVISION_ASIDE_BINLOGS_H
-#define SYSTOLE_RUN_PROVISION_ASIDE_BINLOGS_H
+#pragma once
 
 #include "base/error.h"
 #include "run/node/context.h"
@@ -8,6 +7,4 @@
 /* Of data that have just gone to OWN_REPLACED: the logs in their list are moved into a directory beside them. What cannot be moved stays. */
 void aside_binlogs_move(struct context *ctx);
 /* Destructive: removes that directory. */
-int aside_binlogs_remove(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int aside_binlogs_remove(struct context *ctx, struct error *err);

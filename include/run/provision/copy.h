@@ -1,6 +1,5 @@
 /* copy.h - the parts of filling a node from a peer; provision() in provision.c puts them together. All of it runs in detached processes. */
-#ifndef SYSTOLE_RUN_PROVISION_COPY_H
-#define SYSTOLE_RUN_PROVISION_COPY_H
+#pragma once
 
 #include <stdint.h>
 
@@ -41,5 +40,3 @@ const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct
 char *program_path(const struct context *ctx, const char *name);
 /* Returns how many threads the programs that read or unpack files get. Half of the processors are left to a server with clients. */
 unsigned int copy_threads(void);
-
-#endif

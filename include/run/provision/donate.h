@@ -1,6 +1,5 @@
 /* donate.h - a copy of files, as the donor sees it, and what both sides agree upon. */
-#ifndef SYSTOLE_RUN_PROVISION_DONATE_H
-#define SYSTOLE_RUN_PROVISION_DONATE_H
+#pragma once
 
 #include "base/error.h"
 #include "core/binlog/gtid.h"
@@ -8,11 +7,9 @@
 #include "run/node/context.h"
 
 /* Certificate and key of this copy, as a secret for the channel, and its fingerprint. The caller frees. */
-int channel_identity(char **ret_identity, char **ret_fingerprint, struct error *err);
+[[nodiscard]] int channel_identity(char **ret_identity, char **ret_fingerprint, struct error *err);
 /* Private attributes of both sides: a list of fields. */
 char *copy_attr_name(const struct context *ctx, const char *side);
 /* The words of a sentence, for the value of a field. The caller frees. */
 char *copy_field(const char *sentence);
-int donate(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int donate(struct context *ctx, struct error *err);

@@ -2,8 +2,7 @@
  *
  * The server's dump program carries the definitions and the schema mysql. The rows of all other tables are carried by row_copy.h, from one
  * snapshot, and are compared with the donor's. */
-#ifndef SYSTOLE_RUN_PROVISION_DUMP_H
-#define SYSTOLE_RUN_PROVISION_DUMP_H
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
@@ -16,10 +15,8 @@ enum dump_part {
 /* The dump programs select each schema before they read its tables. */
 #define DUMP_ONLY_ACCOUNTS "--where=DATABASE() = BINARY 'mysql'"
 
-int dump_possible(const struct context *ctx, struct error *err); /* -1: not with this server, or a program is missing */
+[[nodiscard]] int dump_possible(const struct context *ctx, struct error *err); /* -1: not with this server, or a program is missing */
 /* The context's server is new, connected, and lets root in. Afterwards it has the donor's data, accounts and position. */
-int dump_load(struct context *ctx, const struct peer_facts *donor, struct error *err);
+[[nodiscard]] int dump_load(struct context *ctx, const struct peer_facts *donor, struct error *err);
 /* The same for this node's server, whose data counts as an incomplete copy until the end. */
-int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err);
-
-#endif
+[[nodiscard]] int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err);

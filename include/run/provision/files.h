@@ -1,9 +1,7 @@
 /* files.h - a copy of files, as the one who is filled sees it. The donor's monitor sees that it is wanted (a lock in the donor's server, which nothing
  * but our session holds), and starts donate.c there. Both sides tell each other in private attributes what the channel needs. */
-#ifndef SYSTOLE_RUN_PROVISION_FILES_H
-#define SYSTOLE_RUN_PROVISION_FILES_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -16,19 +14,18 @@
 #include "run/provision/copy.h"
 
 bool files_possible(struct context *ctx); /* the programs are there */
-int files_from(struct context *ctx, const struct peer_facts *donor, uint64_t bytes, const struct errant *errant, struct error *err);
+[[nodiscard]] int files_from(struct context *ctx, const struct peer_facts *donor, uint64_t bytes, const struct errant *errant,
+			     struct error *err);
 uint64_t copy_counted(const struct context *ctx); /* bytes that have come in so far */
 /* Where the copy is made: beside the data, in the same file system. Empty once the copy is in place; else what an attempt has left. */
-int copy_dir_remove(const struct context *ctx, struct error *err);
+[[nodiscard]] int copy_dir_remove(const struct context *ctx, struct error *err);
 /* As files_read(), of another node, whose agent reads them. They come in by a port that is free here, for this node's server runs on. */
 struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor, const struct proc_helper *writer, struct error *err);
 /* What has come into this directory becomes that of a server. programs NULL: it is one already. Returns where the copy was taken, or NULL. */
 struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid,
 			      struct error *err);
 /* The parts of a copy that stand alone: see STEP_PLACE_COPY, STEP_COPY_POSITION, STEP_DROP_ASIDE (destructive), STEP_DONATE. */
-int copy_place(struct context *ctx, struct error *err);
-int copy_position(struct context *ctx, struct error *err);
+[[nodiscard]] int copy_place(struct context *ctx, struct error *err);
+[[nodiscard]] int copy_position(struct context *ctx, struct error *err);
 /* Where the copy stands that this server has been started on: noted, or further. NULL, with the reason: not known. The caller frees. */
 struct gtid_set *copy_position_found(struct context *ctx, const struct gtid_set *noted, struct error *err);
-
-#endif

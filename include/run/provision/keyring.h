@@ -1,8 +1,6 @@
 /* keyring.h - the copy of MySQL's keyring file that a second server works on. The node's own keyring is replaced only by keyring_install(). */
-#ifndef SYSTOLE_RUN_PROVISION_KEYRING_H
-#define SYSTOLE_RUN_PROVISION_KEYRING_H
+#pragma once
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "base/error.h"
@@ -21,17 +19,15 @@ struct keyring {
 	bool remote;		 /* the keys are on a key server */
 };
 
-int keyring_find(const struct context *ctx, const struct user_options *options, struct keyring *ret, struct error *err);
+[[nodiscard]] int keyring_find(const struct context *ctx, const struct user_options *options, struct keyring *ret, struct error *err);
 void keyring_clear(struct keyring *keyring);
 /* Tells whether the server's keys are on a key server. */
 bool keyring_is_remote(struct context *ctx);
 /* Adds advice to a failure of the backup program, which takes a key server's token from no option file. Returns -1. */
-int keyring_advise(struct context *ctx, struct error *err);
+[[nodiscard]] int keyring_advise(struct context *ctx, struct error *err);
 /* Copies the keyring to dir/KEYRING_COPY, unless an earlier server on the same data has left one there. For a component it also writes
  * dir/KEYRING_COPY.cnf, a configuration that names the copy. */
-int keyring_copy(const struct keyring *keyring, const char *dir, uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int keyring_copy(const struct keyring *keyring, const char *dir, uid_t uid, gid_t gid, struct error *err);
 /* Makes the copy in dir this node's keyring, because restored data may need keys that only the copy has. The old file stays as FILE.TIME.
  * The caller holds datadir_lock(). */
-int keyring_install(struct context *ctx, const char *dir, struct error *err);
-
-#endif
+[[nodiscard]] int keyring_install(struct context *ctx, const char *dir, struct error *err);

@@ -1,6 +1,5 @@
 /* reader.h - the server's own backup program, which reads the files of a running server. */
-#ifndef SYSTOLE_RUN_PROVISION_READER_H
-#define SYSTOLE_RUN_PROVISION_READER_H
+#pragma once
 
 #include "base/error.h"
 #include "core/binlog/gtid.h"
@@ -10,5 +9,3 @@
 /* Streams the files of this node to the writer, and returns where the copy was taken; NULL on failure. The caller frees. `notes` is a
  * directory that is made anew for the backup program. */
 struct gtid_set *files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err);
-
-#endif

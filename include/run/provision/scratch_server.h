@@ -1,7 +1,6 @@
 /* scratch_server.h - the scratch server, a second server on this node that runs on a copy of the data. It has no network, and can write
  * only to its own directories. */
-#ifndef SYSTOLE_RUN_PROVISION_SCRATCH_SERVER_H
-#define SYSTOLE_RUN_PROVISION_SCRATCH_SERVER_H
+#pragma once
 
 #include <sys/types.h>
 
@@ -25,17 +24,16 @@ struct scratch_server {
 
 /* Runs the scratch server, and waits until it exits. It does not outlive this process. `more` has further options, and ends with NULL.
  * `watch` is called while the server runs, and may be NULL; see struct proc_helper. */
-int scratch_server_run(const struct scratch_server *scratch, const char *const *more,
-		       int (*watch)(void *, const struct proc *, struct error *), void *data, struct error *err);
+[[nodiscard]] int scratch_server_run(const struct scratch_server *scratch, const char *const *more,
+				     int (*watch)(void *, const struct proc *, struct error *), void *data, struct error *err);
 /* Rolls back the transactions that MariaDB's appliers had prepared when a copy was taken, because no server starts with them. They are
  * beyond the copy's position, and are replicated again. Transactions that clients have prepared with XA stay. */
-int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err);
 /* Starts a read-only scratch server that outlives this process, and waits until it answers. */
-int scratch_server_launch(const struct scratch_server *scratch, struct error *err);
+[[nodiscard]] int scratch_server_launch(const struct scratch_server *scratch, struct error *err);
 /* Waits until the scratch server answers, and logs in with the administration account of `session`. That is a copy of the context,
  * which gets the server's socket and the connection. */
-int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *session, struct error *err);
+[[nodiscard]] int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *session,
+					 struct error *err);
 /* Fails if no such server could be started on this node, whatever its data. */
-int scratch_server_check(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int scratch_server_check(struct context *ctx, struct error *err);

@@ -1,6 +1,5 @@
 /* cause.h - names the event, table or statement by which a replica has diverged. It changes nothing. */
-#ifndef SYSTOLE_RUN_REPLICATION_CAUSE_H
-#define SYSTOLE_RUN_REPLICATION_CAUSE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -10,5 +9,3 @@
 char *cause_of_divergence(struct context *ctx, const struct facts *facts, bool errant, const struct gtid_set *held);
 /* Returns the cause of a rebuild for which cause_of_divergence() has none. */
 const char *cause_without_divergence(const struct facts *facts, bool foreign);
-
-#endif

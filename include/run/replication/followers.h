@@ -1,10 +1,8 @@
 /* followers.h - the parameter followers: servers outside of the cluster that the primary points to itself. The promoted monitor begins a detached process
  * for each of them, so none is waited for, and none waits for another. How it ended is in a file, after the primary's epoch and state: one
  * that is new looks at once, and so does one that is well again, for what it saw before may have been its own fault. */
-#ifndef SYSTOLE_RUN_REPLICATION_FOLLOWERS_H
-#define SYSTOLE_RUN_REPLICATION_FOLLOWERS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "run/node/context.h"
@@ -12,5 +10,3 @@
 /* Points the servers of the parameter to this primary, in the background. well: the primary itself is. Returns what is wrong with the first
  * of them, or NULL. */
 char *followers_tend(struct context *ctx, uint64_t epoch, bool well);
-
-#endif

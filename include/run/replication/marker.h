@@ -1,6 +1,5 @@
 /* marker.h - writes an epoch marker (rules 7 and 9). */
-#ifndef SYSTOLE_RUN_REPLICATION_MARKER_H
-#define SYSTOLE_RUN_REPLICATION_MARKER_H
+#pragma once
 
 #include <stdint.h>
 
@@ -9,6 +8,4 @@
 #include "run/node/context.h"
 
 /* Writes a marker with this reason, or with "" that of a promotion. ctx->marked says whether it was acknowledged in time. */
-int marker_write(struct context *ctx, const struct facts *facts, uint64_t epoch, const char *reason, struct error *err);
-
-#endif
+[[nodiscard]] int marker_write(struct context *ctx, const struct facts *facts, uint64_t epoch, const char *reason, struct error *err);

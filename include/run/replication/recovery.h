@@ -1,8 +1,5 @@
 /* recovery.h - launches the server so that its crash recovery loses nothing unsaved, and no GTID is used twice. */
-#ifndef SYSTOLE_RUN_REPLICATION_RECOVERY_H
-#define SYSTOLE_RUN_REPLICATION_RECOVERY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
@@ -10,11 +7,9 @@
 
 /* Launches the server. superseded: it died as the primary, with transactions that its successor lacks. A MySQL server that has to start
  * again is left shut down. */
-int recovery_launch(struct context *ctx, const struct facts *facts, bool superseded, struct error *err);
+[[nodiscard]] int recovery_launch(struct context *ctx, const struct facts *facts, bool superseded, struct error *err);
 
 /* Tells whether a MySQL server has forgotten GTIDs that it gave under its present server_uuid. */
 bool uuid_is_spent(const struct context *ctx, const struct server_facts *server);
 /* Shuts the server down, so that it starts with a new server_uuid. */
-int uuid_renew(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int uuid_renew(struct context *ctx, struct error *err);

@@ -1,12 +1,9 @@
 /* rewrite.h - what a node does when its history was rewritten under connected replicas. */
-#ifndef SYSTOLE_RUN_REPLICATION_REWRITE_H
-#define SYSTOLE_RUN_REPLICATION_REWRITE_H
+#pragma once
 
 #include "base/error.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
 /* STEP_NEW_GENERATION. Destructive: all that is of another generation is copied anew. */
-int generation_begin(struct context *ctx, const struct facts *facts, struct error *err);
-
-#endif
+[[nodiscard]] int generation_begin(struct context *ctx, const struct facts *facts, struct error *err);

@@ -1,6 +1,5 @@
 /* server_watch.h - looks at the local server while no monitor runs, as in maintenance mode. It changes nothing on the server. */
-#ifndef SYSTOLE_RUN_REPLICATION_SERVER_WATCH_H
-#define SYSTOLE_RUN_REPLICATION_SERVER_WATCH_H
+#pragma once
 
 #include <sys/types.h>
 
@@ -11,5 +10,3 @@
  *  2. marks a replica as diverged if it has a replication filter. A filter that was removed leaves no trace on the server.
  * The caller is resident, and keeps *child, which is 0 at first. */
 void server_watch(struct context *ctx, pid_t *child);
-
-#endif

@@ -1,7 +1,6 @@
 /* site_resume.h - gives the active site the ticket back that Pacemaker forgets when all nodes restart, once the other site confirms that it is
  * the standby. It never takes silence for that. doc/internals/protocol-proof.md says why the order of its steps is safe. */
-#ifndef SYSTOLE_RUN_REPLICATION_SITE_RESUME_H
-#define SYSTOLE_RUN_REPLICATION_SITE_RESUME_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -10,5 +9,3 @@
 bool site_resume_is_due(const struct context *ctx, const struct facts *facts);
 /* Takes the confirmation at the site that was active last, and gives it at the other. That takes seconds, so a detached process calls it. */
 void site_resume(struct context *ctx, const struct facts *facts);
-
-#endif

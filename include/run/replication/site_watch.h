@@ -1,7 +1,6 @@
 /* site_watch.h - has this site's ticket revoked when the other site has taken over. Pacemaker then demotes the primary, and promotes no
  * other. */
-#ifndef SYSTOLE_RUN_REPLICATION_SITE_WATCH_H
-#define SYSTOLE_RUN_REPLICATION_SITE_WATCH_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -14,6 +13,4 @@ void site_yield(struct context *ctx, const struct facts *facts);
 void site_watch_tend(struct context *ctx, const struct facts *facts);
 /* Fails if the other site has taken over. It asks only if this site has had no primary lately, so a failover does not wait for it.
  * Whether that site answers or not, it fails an election that would begin a term with the grant of an earlier one. */
-int site_promotion_check(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int site_promotion_check(struct context *ctx, struct error *err);

@@ -1,10 +1,7 @@
 /* trust.h - switches log_bin_trust_function_creators on where a replica needs it for a function that the primary has accepted.
  * No account gains by that, because the server gets its own value back before it becomes writable. It is not on beforehand, because
  * `systole check` of 0.4.0 takes the difference for a problem. */
-#ifndef SYSTOLE_RUN_REPLICATION_TRUST_H
-#define SYSTOLE_RUN_REPLICATION_TRUST_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "run/node/context.h"
@@ -14,6 +11,4 @@ void trust_raise(struct context *ctx);
 /* Returns whether the variable is on only because of trust_raise(). */
 bool trust_is_temporary(struct context *ctx);
 /* Undoes trust_raise(), unless the administrator has configured the variable meanwhile. */
-int trust_restore(struct context *ctx, struct error *err);
-
-#endif
+[[nodiscard]] int trust_restore(struct context *ctx, struct error *err);

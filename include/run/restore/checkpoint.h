@@ -1,7 +1,6 @@
 /* checkpoint.h - the note from which an interrupted replay goes on. It holds only while a kill would leave data that InnoDB's crash
  * recovery makes exact. It does not hold after a reboot, because the scratch server syncs too little for that. */
-#ifndef SYSTOLE_RUN_RESTORE_CHECKPOINT_H
-#define SYSTOLE_RUN_RESTORE_CHECKPOINT_H
+#pragma once
 
 #include "core/archive/selection.h"
 #include "run/archive/plan.h"
@@ -14,10 +13,8 @@ struct checkpoint {
 };
 
 /* Writes the checkpoint of the data in the directory `home`. `name` is a text with all that the data depends on. */
-int checkpoint_write(const char *home, const char *name, const struct checkpoint *checkpoint, struct error *err);
+[[nodiscard]] int checkpoint_write(const char *home, const char *name, const struct checkpoint *checkpoint, struct error *err);
 /* Returns the checkpoint that was written under this name, or zeroes. The caller clears. */
 struct checkpoint checkpoint_read(const char *home, const char *name, enum gtid_flavour flavour);
-int checkpoint_remove(const char *home, struct error *err);
+[[nodiscard]] int checkpoint_remove(const char *home, struct error *err);
 void checkpoint_clear(struct checkpoint *checkpoint);
-
-#endif

@@ -1,6 +1,5 @@
 /* ending.h - notes the last transactions of a restore by time, so that a person can see whether it has ended where it should. */
-#ifndef SYSTOLE_RUN_RESTORE_ENDING_H
-#define SYSTOLE_RUN_RESTORE_ENDING_H
+#pragma once
 
 #include "run/archive/plan.h"
 
@@ -19,5 +18,3 @@ struct ending {
 
 /* Notes the transaction that was read last from a piece, if it is among the plan's last. `before` is the position in front of it. */
 void ending_note(struct ending *ending, const struct plan *plan, const struct gtid_set *before, const struct opened_piece *piece);
-
-#endif

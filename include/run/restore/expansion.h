@@ -1,6 +1,5 @@
 /* expansion.h - decompresses the events that a server has compressed. */
-#ifndef SYSTOLE_RUN_RESTORE_EXPANSION_H
-#define SYSTOLE_RUN_RESTORE_EXPANSION_H
+#pragma once
 
 #include "base/error.h"
 #include "core/binlog/binlog.h"
@@ -9,8 +8,6 @@
 /* The event lasts only for the call. */
 typedef void event_visit(const struct binlog_event *event, void *data);
 /* Calls `visit` for an event, or for the plain events that it contains. Fails if it cannot be decompressed. */
-int event_expand(const struct binlog_event *event, event_visit *visit, void *data, struct error *err);
+[[nodiscard]] int event_expand(const struct binlog_event *event, event_visit *visit, void *data, struct error *err);
 /* Does that for each event of the transaction that was read last from a piece. */
-int transaction_expand(const struct opened_piece *piece, event_visit *visit, void *data, struct error *err);
-
-#endif
+[[nodiscard]] int transaction_expand(const struct opened_piece *piece, event_visit *visit, void *data, struct error *err);

@@ -1,6 +1,5 @@
 /* forecast.h - the time and room that a restore takes, from what a verification has measured. */
-#ifndef SYSTOLE_RUN_RESTORE_FORECAST_H
-#define SYSTOLE_RUN_RESTORE_FORECAST_H
+#pragma once
 
 #include "run/archive/archive.h"
 
@@ -17,5 +16,3 @@ char *restore_measure_format(const struct restore_measure *measure);
 /* Returns sentences on a restore to the end of a history; NULL if it has no backup, or cannot be listed. Only in its `own` archive can
  * a cluster store a measure. The caller frees. */
 char *restore_forecast(const struct archive_history *history, bool own);
-
-#endif

@@ -1,6 +1,5 @@
 /* inspection.h - finds out what a replay must know of a transaction before it applies it. */
-#ifndef SYSTOLE_RUN_RESTORE_INSPECTION_H
-#define SYSTOLE_RUN_RESTORE_INSPECTION_H
+#pragma once
 
 #include "run/restore/omitting.h"
 
@@ -15,7 +14,5 @@ struct traits {
 };
 
 /* Inspects the transaction that was read last from a piece, and updates the list of the temporary tables that may be open. */
-int transaction_inspect(const struct opened_piece *piece, const struct omitting *omitting, struct names *temporaries, struct traits *ret,
-			struct error *err);
-
-#endif
+[[nodiscard]] int transaction_inspect(const struct opened_piece *piece, const struct omitting *omitting, struct names *temporaries,
+				      struct traits *ret, struct error *err);

@@ -1,6 +1,5 @@
 /* joining.h - decides which transactions of a replay are joined, and asks the scratch server what that must know of its tables. */
-#ifndef SYSTOLE_RUN_RESTORE_JOINING_H
-#define SYSTOLE_RUN_RESTORE_JOINING_H
+#pragma once
 
 #include "core/join/round.h"
 #include "run/restore/inspection.h"
@@ -15,14 +14,12 @@ struct joining {
 };
 
 /* Prepares a zeroed `joining`. Nothing is joined on a server that is set to pass over errors, or to fire triggers for logged rows. */
-int joining_begin(struct joining *joining, struct context *session, struct error *err);
+[[nodiscard]] int joining_begin(struct joining *joining, struct context *session, struct error *err);
 /* Notes the next transaction of the replay. */
 void joining_follow(struct joining *joining, const struct traits *traits);
 /* Tells whether it now pays to wait until the server has applied everything, and to call joining_read_tables(). */
 bool joining_wants_tables(const struct joining *joining);
-int joining_read_tables(struct joining *joining, struct context *session, struct error *err);
+[[nodiscard]] int joining_read_tables(struct joining *joining, struct context *session, struct error *err);
 /* Tells whether the round has taken the transaction that was read last from a piece, without the rows that are left out. */
 bool joining_take(struct joining *joining, const struct opened_piece *piece, const struct omitting *omitting);
 void joining_clear(struct joining *joining);
-
-#endif

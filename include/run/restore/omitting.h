@@ -1,6 +1,5 @@
 /* omitting.h - keeps the tables whose rows a restore lacks out of the replay, and notices when that makes others inexact. */
-#ifndef SYSTOLE_RUN_RESTORE_OMITTING_H
-#define SYSTOLE_RUN_RESTORE_OMITTING_H
+#pragma once
 
 #include <stdio.h>
 
@@ -28,22 +27,20 @@ struct omitting {
 
 /* Adds the tables of `named`, the MEMORY tables on the session's server, and all that uses them. Refuses a table whose changes cascade to
  * one that stays. */
-int omitting_begin(struct omitting *omitting, struct context *session, const struct omissions *named, struct error *err);
+[[nodiscard]] int omitting_begin(struct omitting *omitting, struct context *session, const struct omissions *named, struct error *err);
 /* Skips the rows of all tables that `wanted` does not depend on, and lists omitting->children. With NULL it keeps the selection. */
-int omitting_select(struct omitting *omitting, struct context *session, const struct table *wanted, struct error *err);
+[[nodiscard]] int omitting_select(struct omitting *omitting, struct context *session, const struct table *wanted, struct error *err);
 /* Tells whether an event maps a table whose rows are left out. */
 bool omitting_masks(const struct omitting *omitting, const struct binlog_event *event);
 /* Writes the transaction that was read last from a piece to the relay log. `masked`: it has such an event. The caller checks that file
  * for errors. */
-int omitting_write(struct omitting *omitting, const struct opened_piece *piece, bool masked, FILE *relay, struct error *err);
+[[nodiscard]] int omitting_write(struct omitting *omitting, const struct opened_piece *piece, bool masked, FILE *relay, struct error *err);
 /* Tells the applier, before its start, what to skip. It empties omitting->children, whose old rows would forbid changes of their parents. */
-int omitting_filter(struct omitting *omitting, struct context *session, struct error *err);
+[[nodiscard]] int omitting_filter(struct omitting *omitting, struct context *session, struct error *err);
 /* Refuses a named table that neither the backup nor the relay log has. */
-int omitting_check(const struct omitting *omitting, struct error *err);
+[[nodiscard]] int omitting_check(const struct omitting *omitting, struct error *err);
 void omitting_clear(struct omitting *omitting);
 /* Drops the tables that the user leaves out, so that none stays with the rows of an earlier time. */
-int omitting_end(const struct omitting *omitting, struct context *session, struct error *err);
+[[nodiscard]] int omitting_end(const struct omitting *omitting, struct context *session, struct error *err);
 /* Describes the transaction that was read last from a piece. */
 void obstacle_describe(const struct opened_piece *piece, struct obstacle *ret);
-
-#endif

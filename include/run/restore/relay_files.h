@@ -1,6 +1,5 @@
 /* relay_files.h - writes the files of a scratch server's relay log. */
-#ifndef SYSTOLE_RUN_RESTORE_RELAY_FILES_H
-#define SYSTOLE_RUN_RESTORE_RELAY_FILES_H
+#pragma once
 
 #include <stdio.h>
 
@@ -27,16 +26,14 @@ struct relay_files {
 /* Takes the format description that the following transactions belong to. */
 void relay_files_describe(struct relay_files *relay, const uint8_t *description, size_t length);
 /* Prepares relay->file for a transaction. */
-int relay_files_extend(struct relay_files *relay, struct error *err);
+[[nodiscard]] int relay_files_extend(struct relay_files *relay, struct error *err);
 /* Ends the files since the last call, and lists them in the server's index. */
-int relay_files_list(struct relay_files *relay, struct relay_span *ret, struct error *err);
+[[nodiscard]] int relay_files_list(struct relay_files *relay, struct relay_span *ret, struct error *err);
 /* Returns the name by which the server knows a file. The caller frees. */
 char *relay_files_name(unsigned int number);
 /* Copies the transactions that `executed` lacks from the files of an interrupted run into new ones. Adds their GTIDs to a list. */
-int relay_files_resume(struct relay_files *relay, struct relay_span span, const struct gtid_set *executed, struct strbuf *gtids,
-		       struct error *err);
+[[nodiscard]] int relay_files_resume(struct relay_files *relay, struct relay_span span, const struct gtid_set *executed,
+				     struct strbuf *gtids, struct error *err);
 void relay_files_clear(struct relay_files *relay);
 /* Deletes all relay logs but `kept` from the data of a scratch server that does not run. Destructive. */
-int relay_files_remove(const struct scratch_server *scratch, struct relay_span kept, struct error *err);
-
-#endif
+[[nodiscard]] int relay_files_remove(const struct scratch_server *scratch, struct relay_span kept, struct error *err);

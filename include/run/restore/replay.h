@@ -1,9 +1,7 @@
 /* replay.h - applies archived transactions to an unpacked backup, with a scratch server. They become its relay log, so that its
  * parallel appliers do the work. */
-#ifndef SYSTOLE_RUN_RESTORE_REPLAY_H
-#define SYSTOLE_RUN_RESTORE_REPLAY_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -52,7 +50,5 @@ struct replay {
 /* Applies the plan's transactions to the backup in replay->data, checks tables and sets accounts if asked to, and waits for all that. On
  * success the scratch server has shut down cleanly, and the directory is a copy at the position plan->to. After a failure its log is in
  * ctx->restore_log. */
-int replay_run(struct context *ctx, struct replay *replay, struct error *err);
+[[nodiscard]] int replay_run(struct context *ctx, struct replay *replay, struct error *err);
 void replay_result_clear(struct replay_result *result);
-
-#endif

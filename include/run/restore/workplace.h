@@ -1,6 +1,5 @@
 /* workplace.h - the directory in which a restore works. A file of root's in it says which restore has claimed it. */
-#ifndef SYSTOLE_RUN_RESTORE_WORKPLACE_H
-#define SYSTOLE_RUN_RESTORE_WORKPLACE_H
+#pragma once
 
 #include <stdint.h>
 #include <sys/types.h>
@@ -17,14 +16,12 @@ enum workplace {
 /* Tells whose a directory is. `name` is a text that differs from restore to restore. */
 enum workplace workplace_find(const char *dir, const char *name);
 /* Marks an existing directory as this restore's, gives it to the server's user, and makes SCRATCH_DATA in it. */
-int workplace_claim(const char *dir, const char *name, uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int workplace_claim(const char *dir, const char *name, uid_t uid, gid_t gid, struct error *err);
 /* Removes the mark, so that no restore touches the directory again. */
-int workplace_release(const char *dir, struct error *err);
+[[nodiscard]] int workplace_release(const char *dir, struct error *err);
 /* Kills the server that an earlier attempt has left on the directory's data, and waits for its end. */
-int workplace_server_kill(const char *dir, struct error *err);
+[[nodiscard]] int workplace_server_kill(const char *dir, struct error *err);
 /* Deletes what an earlier attempt has made, and leaves an empty SCRATCH_DATA. Destructive. */
-int workplace_empty(const char *dir, uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int workplace_empty(const char *dir, uid_t uid, gid_t gid, struct error *err);
 /* Returns the room that the directory's data takes. */
 uint64_t workplace_bytes(const char *dir);
-
-#endif

@@ -1,9 +1,7 @@
 /* monthly.h - the archive's monthly backups. They are copies in a directory beside the histories, so no history's retention, of this
  * release or an earlier one, knows of them or keeps binary logs for them. */
-#ifndef SYSTOLE_RUN_RETENTION_MONTHLY_H
-#define SYSTOLE_RUN_RETENTION_MONTHLY_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -18,16 +16,14 @@ struct monthly_directories {
 };
 
 /* Lists the directories and their backups. The caller clears, also after a failure. */
-int monthly_list(const struct archive *archive, struct monthly_directories *directories, struct error *err);
+[[nodiscard]] int monthly_list(const struct archive *archive, struct monthly_directories *directories, struct error *err);
 void monthly_directories_clear(struct monthly_directories *directories);
 /* Tells whether a path has the form of a monthly backup's. */
 bool monthly_is_path(const char *path);
 
 /* Copies the backups that decide_monthly() chooses out of the owner's histories, unless they have a copy, and counts them. Call it before
  * retention_apply(). With `months` 0, or without an owner, it does nothing. */
-int monthly_add(const struct archive *archive, uint64_t months, uint64_t *ret_added, struct error *err);
+[[nodiscard]] int monthly_add(const struct archive *archive, uint64_t months, uint64_t *ret_added, struct error *err);
 /* Removes the owner's monthly backups beyond one for each of `months` months, and counts them. Destructive. With `months` 0 it removes
  * nothing, and it fails before any removal if one that should go is of another database or unreadable. */
-int monthly_expire(const struct archive *archive, uint64_t months, uint64_t *ret_removed, struct error *err);
-
-#endif
+[[nodiscard]] int monthly_expire(const struct archive *archive, uint64_t months, uint64_t *ret_removed, struct error *err);

@@ -2,10 +2,8 @@
  * the tables that have their rows, so that the reader never waits for an index.
  * While a loader is open the server syncs no commit and no table's definition. Its data must count as incomplete until loader_sync()
  * has succeeded. */
-#ifndef SYSTOLE_RUN_ROWS_LOADER_H
-#define SYSTOLE_RUN_ROWS_LOADER_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error.h"
@@ -24,16 +22,14 @@ struct loader {
 };
 
 /* Opens all sessions, also that of `root`, which is a context of its own. Root may not be able to log in once the donor's accounts are loaded. */
-int loader_open(struct loader *loader, struct context *root, struct error *err);
+[[nodiscard]] int loader_open(struct loader *loader, struct context *root, struct error *err);
 
 typedef int loader_work(void *data, const struct row_target *target, struct error *err);
 /* Waits until all statements so far have run, and then queues work for another thread. `data` must outlive the loader. */
-int loader_finish_later(struct loader *loader, loader_work *work, void *data, struct error *err);
+[[nodiscard]] int loader_finish_later(struct loader *loader, loader_work *work, void *data, struct error *err);
 /* Waits until all statements and all that work are done. */
-int loader_wait(struct loader *loader, struct error *err);
+[[nodiscard]] int loader_wait(struct loader *loader, struct error *err);
 /* Lets the server sync again, and write out its log. The caller syncs the file system. */
-int loader_sync(struct loader *loader, struct error *err);
+[[nodiscard]] int loader_sync(struct loader *loader, struct error *err);
 /* Ends what is still running, and closes all sessions but that of `root`. */
 void loader_clear(struct loader *loader);
-
-#endif

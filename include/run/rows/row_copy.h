@@ -1,10 +1,8 @@
 /* row_copy.h - copies the rows of one table to another server, and shows by a checksum of each column that they have arrived unchanged.
  * The table exists there and is empty. The servers' dump programs are not used for rows, because they carry what a server prints: see
  * core/backup/row_text.h. */
-#ifndef SYSTOLE_RUN_PROVISION_ROW_COPY_H
-#define SYSTOLE_RUN_PROVISION_ROW_COPY_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -49,14 +47,14 @@ struct row_copy {
 };
 
 /* Reads the table's columns. `copy` has its context and source. Its destination becomes the table of the same name. */
-int row_copy_open(struct row_copy *copy, const struct listed_table *table, struct error *err);
+[[nodiscard]] int row_copy_open(struct row_copy *copy, const struct listed_table *table, struct error *err);
 /* Takes the checksums with which the copy will be compared, and counts the rows. */
-int row_copy_sum(struct row_copy *copy, struct error *err);
+[[nodiscard]] int row_copy_sum(struct row_copy *copy, struct error *err);
 /* Sends the rows, and corrects the defaults that a printed definition has changed. The destination may lack indexes afterwards. */
-int row_copy_send(struct row_copy *copy, const struct row_target *target, struct error *err);
+[[nodiscard]] int row_copy_send(struct row_copy *copy, const struct row_target *target, struct error *err);
 /* Builds those indexes, and compares the copy. Fails if the number of rows differs. *ret_altered: the names of the columns that differ, to be
  * freed; NULL if none does. It uses the source only if the copy has an anchor, and may otherwise run in any thread. */
-int row_copy_finish(struct row_copy *copy, const struct row_target *target, char **ret_altered, struct error *err);
+[[nodiscard]] int row_copy_finish(struct row_copy *copy, const struct row_target *target, char **ret_altered, struct error *err);
 void row_copy_clear(struct row_copy *copy);
 /* Tells whether this server takes the history of a system-versioned table. */
 bool row_copy_has_history(const struct context *ctx);
@@ -66,5 +64,3 @@ static inline const char *row_copy_period(const struct row_copy *copy)
 {
 	return copy->with_history ? " FOR SYSTEM_TIME ALL" : "";
 }
-
-#endif

@@ -1,6 +1,5 @@
 /* row_target.h - the server that gets a table's rows: how statements reach it, and how large they may be. */
-#ifndef SYSTOLE_RUN_ROWS_ROW_TARGET_H
-#define SYSTOLE_RUN_ROWS_ROW_TARGET_H
+#pragma once
 
 #include <stdint.h>
 
@@ -29,13 +28,11 @@ struct row_target {
 /* Returns a list with the statement that prepares a session for storing rows, in a time zone so many minutes from UTC. */
 struct words row_target_settings(const struct row_target *target, long offset_minutes);
 /* Runs one statement in order, in a session that is prepared for storing rows in UTC. */
-int row_target_run(const struct row_target *target, const char *statement, struct error *err);
+[[nodiscard]] int row_target_run(const struct row_target *target, const char *statement, struct error *err);
 /* Runs one statement now, in such a session. ret_answer may be NULL. */
-int row_target_ask(const struct row_target *target, const char *statement, char **ret_answer, struct error *err);
+[[nodiscard]] int row_target_ask(const struct row_target *target, const char *statement, char **ret_answer, struct error *err);
 
 /* Returns a statement with its raw arguments, which are pairs in braces of a name and a text. The caller frees. */
 #define ROWS_RENDER(dialect, statement, ...)                                                                 \
 	statement_render(dialect_statement(dialect, statement), (const struct statement_arg[]){__VA_ARGS__}, \
-			 sizeof((const struct statement_arg[]){__VA_ARGS__}) / sizeof(struct statement_arg), NULL, NULL)
-
-#endif
+			 sizeof((const struct statement_arg[]){__VA_ARGS__}) / sizeof(struct statement_arg), nullptr, nullptr)

@@ -1,8 +1,5 @@
 /* datadir.h - the data directory as a whole: its lock, its markers, and moving its contents aside. */
-#ifndef SYSTOLE_RUN_SERVER_DATADIR_H
-#define SYSTOLE_RUN_SERVER_DATADIR_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "run/node/context.h"
@@ -11,14 +8,14 @@ char *in_datadir(const struct context *ctx, const char *name);
 
 bool datadir_has(const struct context *ctx, const char *name);
 
-int datadir_is_as_noted(const struct context *ctx, struct error *err);
+[[nodiscard]] int datadir_is_as_noted(const struct context *ctx, struct error *err);
 
 /* For the sentence, and so that it ends: whatever it is that is wrong each time, another copy does not mend it. */
-int replacement_count(struct context *ctx, struct error *err);
+[[nodiscard]] int replacement_count(struct context *ctx, struct error *err);
 /* A time that no path "beforeTIME" has yet. */
 void stamp_unused(const char *before, char ret[static 17]);
 /* DIRECTORY/TIME in the data directory. TIME is root's: the server cannot get at what is in it. */
-int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err);
+[[nodiscard]] int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err);
 /* Why data is moved, for the history and for the message about kept data. */
 struct aside_reason {
 	const char *cause; /* NULL: it is empty, or half a copy, so this is no rebuild */
@@ -27,9 +24,9 @@ struct aside_reason {
 /* Destructive: the data directory's contents go into DIRECTORY/TIME inside it (the same file system, so nothing is copied), and it is
  * empty then. directory: OWN_REPLACED, which is removed once the copy has proved itself, unless it is to be kept; OWN_UNFINISHED, which
  * is removed at once; or OWN_DAMAGED, which is never removed by us, for it may be all that is left of something. Nothing is removed; the server must be down, which the lock proves. */
-int datadir_set_aside(struct context *ctx, const char *directory, const struct aside_reason *why, struct error *err);
+[[nodiscard]] int datadir_set_aside(struct context *ctx, const char *directory, const struct aside_reason *why, struct error *err);
 /* Moves what earlier rebuilds have left in OWN_REPLACED to OWN_DAMAGED, because it may be of another database. */
-int datadir_keep_replaced(const struct context *ctx, struct error *err);
+[[nodiscard]] int datadir_keep_replaced(const struct context *ctx, struct error *err);
 /* Where an interrupted call was moving it; OWN_DAMAGED when there was none. */
 const char *aside_begun(const struct context *ctx);
 
@@ -48,6 +45,4 @@ void datadir_tidy(const struct context *ctx);
 void datadir_note(struct context *ctx);
 /* For whoever changes the data directory: it is the one that was noted, no server works there, and none of ours is started until the descriptor
  * is closed. */
-int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err);
-
-#endif
+[[nodiscard]] int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err);

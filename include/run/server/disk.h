@@ -1,9 +1,6 @@
 /* disk.h - a small write to the disks of the server, tried by a process that nobody waits for: it hangs for as long as the disk does, and then that is the
  * answer. */
-#ifndef SYSTOLE_RUN_SERVER_DISK_H
-#define SYSTOLE_RUN_SERVER_DISK_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
@@ -20,5 +17,3 @@ void disk_suspect(struct context *ctx, struct facts *facts, bool held_up); /* ha
 char *disk_trouble(struct context *ctx);
 /* Before a start, which would try in vain until its timeout: the disk gives errors. STEP_NONE: it does not. */
 struct verdict disk_refusal(struct context *ctx);
-
-#endif

@@ -1,8 +1,6 @@
 /* idle.h - whether a server that does not answer does anything at all. */
-#ifndef SYSTOLE_RUN_SERVER_IDLE_H
-#define SYSTOLE_RUN_SERVER_IDLE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "io/proc.h"
@@ -17,5 +15,3 @@ bool server_is_idle(const struct context *ctx);
 
 /* Of a server that does not answer: it has done next to nothing in all the time that it is given. What it did before that does not count. */
 bool is_idle(const struct context *ctx, const struct proc_usage *usage, uint64_t limit_ms);
-
-#endif

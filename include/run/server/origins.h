@@ -1,6 +1,5 @@
 /* origins.h - in which file an option stands, for sentences. What the options are only the server says: nothing but a name in a sentence rests on this. */
-#ifndef SYSTOLE_RUN_SERVER_ORIGINS_H
-#define SYSTOLE_RUN_SERVER_ORIGINS_H
+#pragma once
 
 #include "base/error.h"
 #include "core/config/config.h"
@@ -15,6 +14,4 @@ struct words;
 void origins_list(const struct config *config, struct words *paths);
 /* Fails if one of those files has lines that end with CR alone. A server ends a line only at LF, and starts without a word and without
  * the options that it has not seen. */
-int origins_check_line_ends(const struct config *config, struct error *err);
-
-#endif
+[[nodiscard]] int origins_check_line_ends(const struct config *config, struct error *err);

@@ -1,8 +1,5 @@
 /* shown.h - the node attributes that `crm_mon -A` shows. Each change of one makes Pacemaker begin its transition anew. */
-#ifndef SYSTOLE_RUN_SHOWN_SHOWN_H
-#define SYSTOLE_RUN_SHOWN_SHOWN_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -19,5 +16,3 @@ void publish_problem(struct context *ctx, const char *message, bool urgent);
 /* Publishes why on_role_change has not succeeded, as db-hook; NULL removes that. New words wait half a minute, because each is a change
  * of the CIB. */
 void publish_hook(struct context *ctx, const char *failure);
-
-#endif

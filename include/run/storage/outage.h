@@ -1,8 +1,5 @@
 /* outage.h - notes that a remote does not answer, and waits for it after storage_wait_with(). Only run/storage uses it. */
-#ifndef SYSTOLE_RUN_STORAGE_OUTAGE_H
-#define SYSTOLE_RUN_STORAGE_OUTAGE_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 
@@ -14,5 +11,3 @@ void outage_note(const struct error *why);
 bool store_answers(void);
 /* Tells whether to repeat a read that has failed, after waiting until the store answers. *failures counts those that were no outage. */
 bool outage_retry(unsigned int *failures, const struct error *why);
-
-#endif

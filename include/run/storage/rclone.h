@@ -1,9 +1,7 @@
 /* rclone.h - runs rclone, which carries files to and from a remote. Its secrets stay in its configuration file. */
-#ifndef SYSTOLE_RUN_STORAGE_RCLONE_H
-#define SYSTOLE_RUN_STORAGE_RCLONE_H
+#pragma once
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -21,9 +19,9 @@ struct rclone {
 	bool lean;			 /* it only lists, or writes without reading: see storage_economize() */
 };
 /* Runs rclone and waits for it. Returns 0, -1, or RCLONE_MISSING for a path that does not exist, which also fills in err. */
-int rclone_run(const struct rclone *call, struct error *err);
+[[nodiscard]] int rclone_run(const struct rclone *call, struct error *err);
 /* Runs rclone with a text as its input, and returns its output in *ret_output, unless that is NULL. The caller frees. */
-int rclone_ask(struct rclone call, const char *input, char **ret_output, struct error *err);
+[[nodiscard]] int rclone_ask(struct rclone call, const char *input, char **ret_output, struct error *err);
 /* Returns the variables for uploading a stream of about so many bytes, or NULL; see rclone_config_for_stream(). For a store that takes no
  * stream, rclone collects it in `scratch`. */
 char *rclone_stream_variables(const char *path, uint64_t bytes, const char *scratch, char **ret_advice, struct error *err);
@@ -37,8 +35,6 @@ struct rclone_stream {
 	struct error err;
 };
 /* Starts rclone, with `fd` as its input if it `writes`, else as its output. The call's texts must last until the stream is closed. */
-int rclone_stream_open(struct rclone_stream *stream, struct rclone call, bool writes, struct error *err);
+[[nodiscard]] int rclone_stream_open(struct rclone_stream *stream, struct rclone call, bool writes, struct error *err);
 /* Ends the stream, and waits for rclone. Fails if rclone has failed for another cause than this end. */
-int rclone_stream_close(struct rclone_stream *stream, struct error *err);
-
-#endif
+[[nodiscard]] int rclone_stream_close(struct rclone_stream *stream, struct error *err);

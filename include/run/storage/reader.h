@@ -1,6 +1,5 @@
 /* reader.h - reads a large file of a remote as a stream. After storage_wait_with(), it goes on at its offset when an outage is over. */
-#ifndef SYSTOLE_RUN_STORAGE_READER_H
-#define SYSTOLE_RUN_STORAGE_READER_H
+#pragma once
 
 #include <pthread.h>
 #include <stdint.h>
@@ -17,8 +16,6 @@ struct storage_reader {
 };
 
 /* Begins to read. The path must last until the reader is closed, and storage_refresh() must wait until then. */
-int storage_reader_open(struct storage_reader *reader, const char *path, struct error *err);
+[[nodiscard]] int storage_reader_open(struct storage_reader *reader, const char *path, struct error *err);
 /* Ends the reading. Fails if the file could not be read for another cause than this end. */
-int storage_reader_close(struct storage_reader *reader, struct error *err);
-
-#endif
+[[nodiscard]] int storage_reader_close(struct storage_reader *reader, struct error *err);

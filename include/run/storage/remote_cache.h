@@ -1,7 +1,6 @@
 /* remote_cache.h - reads an rclone remote for storage.c. A run of rclone takes a tenth of a second, so listings are remembered, and
  * files that are read in order are fetched ahead. */
-#ifndef SYSTOLE_RUN_STORAGE_REMOTE_CACHE_H
-#define SYSTOLE_RUN_STORAGE_REMOTE_CACHE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -21,8 +20,6 @@ struct remote_listing {
 /* Returns a directory's listing, which lasts until the next call of this header; NULL on error. */
 const struct remote_listing *remote_list(const char *dir, struct error *err);
 enum presence remote_find(const char *path, uint64_t *ret_bytes);
-int remote_map(const char *path, enum storage_part part, struct file_map *ret, struct error *err);
+[[nodiscard]] int remote_map(const char *path, enum storage_part part, struct file_map *ret, struct error *err);
 /* Forgets the listing of the directory that has this path, and all fetched files. */
 void remote_forget(const char *path);
-
-#endif

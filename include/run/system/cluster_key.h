@@ -1,9 +1,6 @@
 /* cluster_key.h - the key with which Corosync encrypts, which is the one secret that all nodes share before Systole runs. The agent never
  * reads it: the program channel does. */
-#ifndef SYSTOLE_RUN_SYSTEM_CLUSTER_KEY_H
-#define SYSTOLE_RUN_SYSTEM_CLUSTER_KEY_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 
@@ -16,5 +13,3 @@ char *channel_output(const char *const *arguments, const char *secret, struct er
  * wipes and frees. */
 char *cluster_key_fill(const char *credentials);
 bool cluster_key_has_made(const char *replication_password);
-
-#endif

@@ -1,8 +1,5 @@
 /* confinement.h - what AppArmor and SELinux mean for this resource's server. It changes nothing. root: "", or a directory that stands for /. */
-#ifndef SYSTOLE_RUN_SYSTEM_CONFINEMENT_H
-#define SYSTOLE_RUN_SYSTEM_CONFINEMENT_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "core/config/config.h"
@@ -19,10 +16,8 @@ char *confinement_apparmor_denied(const struct config *config);
 /* Tells whether the program's enforced profile forbids it to write files in a directory. */
 bool confinement_apparmor_denies_directory(const char *binary, const char *directory);
 /* Puts the denied file, if there is one, in front of the error of a server that has not started. Returns -1. */
-int confinement_explain(const struct config *config, struct error *err);
+[[nodiscard]] int confinement_explain(const struct config *config, struct error *err);
 bool confinement_apparmor_denies_reading(const char *binary, const char *path);
 /* Fails if tls=verify needs certificates that the profile denies. MySQL would start without them, and could not replicate or be a source. */
-int confinement_certificates_check(const struct config *config, struct error *err);
+[[nodiscard]] int confinement_certificates_check(const struct config *config, struct error *err);
 bool confinement_selinux_enforces(const char *root);
-
-#endif

@@ -1,8 +1,6 @@
 /* corosync.h - what this node's Corosync runs with. */
-#ifndef SYSTOLE_RUN_SYSTEM_COROSYNC_H
-#define SYSTOLE_RUN_SYSTEM_COROSYNC_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/health/totem.h"
@@ -25,5 +23,3 @@ int64_t corosync_changed_at(void);
 bool pacemaker_is_starting(void);
 /* Starts it where systemd says that it has failed, and so never one that somebody has stopped. True: it did. */
 bool corosync_revive(void);
-
-#endif

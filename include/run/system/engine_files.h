@@ -2,8 +2,7 @@
  *
  * Every copy, backup and new data directory has them at its top, whatever the options say. So any node can use it. They move to their
  * directories only when it becomes the node's data. */
-#ifndef SYSTOLE_RUN_SYSTEM_ENGINE_FILES_H
-#define SYSTOLE_RUN_SYSTEM_ENGINE_FILES_H
+#pragma once
 
 #include "base/error.h"
 #include "core/config/config.h"
@@ -26,8 +25,6 @@ void engine_files_arguments(const struct config *config, const struct user_optio
 
 /* Moves the files at the top of `dir` to the subdirectories that the options name for the data directory, which `dir` is to become. It
  * replaces nothing, and goes on where an earlier call was ended. */
-int engine_files_place(const struct config *config, const struct user_options *options, const char *dir, struct error *err);
+[[nodiscard]] int engine_files_place(const struct config *config, const struct user_options *options, const char *dir, struct error *err);
 /* Does the opposite in the copy of a former data directory, so that it is like any other copy. */
-int engine_files_gather(const struct config *config, const struct user_options *options, const char *dir, struct error *err);
-
-#endif
+[[nodiscard]] int engine_files_gather(const struct config *config, const struct user_options *options, const char *dir, struct error *err);

@@ -1,6 +1,5 @@
 /* sandbox.h - which of the system's directories the parameter sandbox keeps from a server. */
-#ifndef SYSTOLE_RUN_SYSTEM_SANDBOX_H
-#define SYSTOLE_RUN_SYSTEM_SANDBOX_H
+#pragma once
 
 #include "core/config/config.h"
 #include "core/config/options.h"
@@ -14,5 +13,3 @@ struct sandbox {
 struct sandbox sandbox_plan(const struct config *config, const struct user_options *options, char *const *option_files);
 /* Tells whether a person has set sandbox=true. The mere default never keeps a server from starting. */
 bool sandbox_is_demanded(char *const *env);
-
-#endif

@@ -1,8 +1,5 @@
 /* units.h - the units of systemd that can start this resource's server behind Pacemaker's back. It reads their files and changes nothing. */
-#ifndef SYSTOLE_RUN_SYSTEM_UNITS_H
-#define SYSTOLE_RUN_SYSTEM_UNITS_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/config/config.h"
 
@@ -11,5 +8,3 @@
 char *units_remedy(const char *root, const struct config *config, bool *ret_enabled);
 /* Does the same, and also finds the system's unit when its option file has moved both the data and the port. options: see origins_lines(). */
 char *units_remedy_by_options(const char *root, const struct config *config, const char *options, bool *ret_enabled);
-
-#endif

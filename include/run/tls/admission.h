@@ -1,7 +1,6 @@
 /* admission.h - the next best to a demand for a node's certificate: the server's plugin lets the accounts that can read all data work only
  * from the nodes' addresses. Each node publishes its own, and keeps the list for its server. See src/plugin/admission.h. */
-#ifndef SYSTOLE_RUN_TLS_ADMISSION_H
-#define SYSTOLE_RUN_TLS_ADMISSION_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/setup/setup_words.h"
@@ -15,5 +14,3 @@ void admission_follow(const struct context *ctx, const struct facts *facts);
 void admission_hurry(struct context *ctx, const struct facts *facts);
 /* Writes the plugin's file as the list was last, and adds the plugin's options to the arguments of a server that is about to start. */
 void admission_prepare(const struct context *ctx, struct words *arguments);
-
-#endif

@@ -1,8 +1,6 @@
 /* keys.h - makes and renews this node's keys and certificates. It never replaces a certificate that the cluster's CA has not signed. */
-#ifndef SYSTOLE_RUN_TLS_KEYS_H
-#define SYSTOLE_RUN_TLS_KEYS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -23,14 +21,12 @@ void cluster_ca_clear(struct cluster_ca *ca);
 
 /* Makes what is missing or due: the CA, if Corosync has a key; the server's certificate; the client certificate. The CA takes
  * seconds. Unless `may_wait`, it is made in the background, and this call fails. */
-int keys_provide(const struct context *ctx, bool may_wait, struct error *err);
+[[nodiscard]] int keys_provide(const struct context *ctx, bool may_wait, struct error *err);
 /* Keeps a copy of a file that is about to be replaced, as PATH.before-TIME, for root only. */
-int secret_retire(const char *path, struct error *err);
+[[nodiscard]] int secret_retire(const char *path, struct error *err);
 /* Destructive: replaces a derived CA, and the certificate that it has signed, by the CA of another node. trusted: that node's ca.pem. */
-int cluster_ca_replace(const struct context *ctx, const char *secret, const char *trusted, struct error *err);
+[[nodiscard]] int cluster_ca_replace(const struct context *ctx, const char *secret, const char *trusted, struct error *err);
 /* Returns the names that this node's certificate must have, the one that the others connect to first. The caller frees. */
 char *certificate_names_wanted(const struct context *ctx);
 /* Writes a file that only root and the server can read. */
-int server_secret_write(const struct config *config, const char *path, const char *text, struct error *err);
-
-#endif
+[[nodiscard]] int server_secret_write(const struct config *config, const char *path, const char *text, struct error *err);

@@ -1,16 +1,16 @@
 /* peer_session.h - logs in to the servers of other nodes, and to those outside of the cluster. */
-#ifndef SYSTOLE_RUN_TLS_PEER_SESSION_H
-#define SYSTOLE_RUN_TLS_PEER_SESSION_H
+#pragma once
 
 #include "run/node/context.h"
 
 /* The account by which this node replicates from that one, or from the other site. */
 const struct account *context_account(const struct context *ctx, const struct peer_facts *peer);
 /* A connection to its server with that account. */
-enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_facts *peer, uint64_t deadline_ms, struct sql **ret,
-				      struct error *err);
+[[nodiscard]] enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_facts *peer, uint64_t deadline_ms,
+						    struct sql **ret, struct error *err);
 /* The context's connection becomes one to a server outside of the cluster. */
-enum sql_outcome context_connect_follower(struct context *ctx, const struct follower *follower, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] enum sql_outcome context_connect_follower(struct context *ctx, const struct follower *follower, uint64_t deadline_ms,
+							struct error *err);
 
 /* Prepares this node's server for a CLONE from that one. Returns the argument {tls} of that statement, or NULL. CLONE checks the CA and no
  * name: the agent's own session to the donor, just before, has done that. */
@@ -25,5 +25,3 @@ enum account_demand {
 	DEMAND_NODE,
 };
 enum account_demand account_demand_ask(const struct context *ctx, struct sql *sql, const char *user);
-
-#endif

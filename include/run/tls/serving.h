@@ -1,6 +1,5 @@
 /* serving.h - which certificate this node's server presents, and whose client certificates it accepts. */
-#ifndef SYSTOLE_RUN_TLS_SERVING_H
-#define SYSTOLE_RUN_TLS_SERVING_H
+#pragma once
 
 #include "core/config/options.h"
 #include "core/setup/setup_words.h"
@@ -28,5 +27,3 @@ struct words serving_arguments(const struct context *ctx, const struct serving *
 /* Notes what the server has got, for tls_served() and serving_presented(). */
 void serving_note(const struct context *ctx, const struct serving *serving);
 enum presented serving_presented(const struct context *ctx);
-
-#endif

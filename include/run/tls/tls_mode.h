@@ -1,9 +1,6 @@
 /* tls_mode.h - how this node connects to other servers, and what it tells the other nodes of its own. With the parameter tls unset, that is
  * the best that the servers can do. It reads and writes notes, and asks no server. */
-#ifndef SYSTOLE_RUN_TLS_TLS_MODE_H
-#define SYSTOLE_RUN_TLS_TLS_MODE_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/facts.h"
 #include "core/tls/tls_offer.h"
@@ -54,5 +51,3 @@ char *tls_shortfall(const struct context *ctx, const struct facts *facts);
 
 /* Tells whether the replication account, or the other site's, is to demand a node's certificate. UNKNOWN: it stays as it is. */
 enum tri tls_demand(const struct context *ctx, const struct facts *facts, bool of_site);
-
-#endif

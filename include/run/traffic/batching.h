@@ -1,7 +1,6 @@
 /* batching.h - has a MariaDB replica's appliers wait a few milliseconds for each other, so that their commits share two syncs. Each client's
  * commit waits for a sync of the relay log, and would otherwise find that disk busy with the commit before. */
-#ifndef SYSTOLE_RUN_TRAFFIC_BATCHING_H
-#define SYSTOLE_RUN_TRAFFIC_BATCHING_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -10,5 +9,3 @@
 void batching_tend(struct context *ctx, const struct facts *facts);
 /* Ends it, if it was begun. It connects to the server only then. */
 void batching_end(struct context *ctx);
-
-#endif

@@ -1,7 +1,6 @@
 /* connections.h - commits that wait for an acknowledgement hold their clients' connections, and a client that gives up and comes again takes another one. When
  * all are taken, the replicas that would end the waiting cannot connect: so there are some more until they have. */
-#ifndef SYSTOLE_RUN_TRAFFIC_CONNECTIONS_H
-#define SYSTOLE_RUN_TRAFFIC_CONNECTIONS_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -16,5 +15,3 @@ void connections_expect(struct context *ctx, const struct peer_facts *primary);
 bool connections_could_be_raised(uint64_t configured, uint64_t most);
 /* Returns this node's max_connections without a raise by the agent, given its present value. */
 uint64_t connections_configured(struct context *ctx, uint64_t most);
-
-#endif

@@ -1,6 +1,5 @@
 /* copy_rate.h - lifts the rate limit of a backup or a copy while its lock holds up the server that it reads. */
-#ifndef SYSTOLE_RUN_TRAFFIC_COPY_RATE_H
-#define SYSTOLE_RUN_TRAFFIC_COPY_RATE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "io/proc.h"
@@ -16,5 +15,3 @@ struct rate_watch {
 /* Has the channel program of `writer` watched for as long as it runs. */
 void rate_watch_attach(struct rate_watch *watch, struct proc_helper *writer);
 void rate_watch_clear(struct rate_watch *watch);
-
-#endif

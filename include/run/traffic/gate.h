@@ -1,8 +1,7 @@
 /* gate.h - MariaDB ends the wait of a group of commits as soon as another transaction wants one of its rows. Then writes wait before they have any:
  * at a gate, which is a request for the global read lock that is never granted, for a second session of ours stands in its way.
  * So no table is flushed, nobody who reads notices, and it is the server that opens the gate again, whatever becomes of this process. */
-#ifndef SYSTOLE_RUN_TRAFFIC_GATE_H
-#define SYSTOLE_RUN_TRAFFIC_GATE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -17,5 +16,3 @@ struct gate {
 /* Keeps it shut for delay_us, less than a second, if that is needed now. Returns after how many milliseconds it is to be called again. */
 uint64_t gate_work(struct context *ctx, struct gate *gate, uint64_t delay_us);
 void gate_leave(struct context *ctx, struct gate *gate);
-
-#endif

@@ -1,7 +1,6 @@
 /* throttle.h - the parameter max_backlog: commits of a primary wait a little longer for each other while all its replicas fall behind, or the one
  * that is to take over has yet to catch up. */
-#ifndef SYSTOLE_RUN_TRAFFIC_THROTTLE_H
-#define SYSTOLE_RUN_TRAFFIC_THROTTLE_H
+#pragma once
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
@@ -12,5 +11,3 @@ void pace_tend(struct context *ctx, const struct facts *facts);
 void pace_hand_over(struct context *ctx, const char *successor);
 /* As fast as configured: this server has no replicas to wait for any more. */
 void pace_end(struct context *ctx);
-
-#endif

@@ -65,13 +65,13 @@ static bool is_preview(const struct request *request)
 	struct error ignored;
 	if (!request->dry_run || !request->host || request->finish || request->back || request->lost)
 		return false;
-	return overview_gather(NULL, &overview, &ignored) || !overview.count;
+	return overview_gather(nullptr, &overview, &ignored) || !overview.count;
 }
 
 /* Reads the password of --user, and prints the old primary's obstacles, without a cluster. Fails if one blocks the adoption. */
 static int preview_print(struct job *job)
 {
-	static char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", NULL};
+	static char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", nullptr};
 	static struct database database = {.name = (char *)"db", .clone = (char *)"db-clone", .parameters = parameters, .adopting = true};
 	_cleanup_(survey_clear) struct survey survey = {.job = job, .seen.preview = true};
 	job->database = &database;

@@ -6,7 +6,7 @@ static int old_options_take(struct survey *survey, struct site_options *site)
 {
 	_cleanup_(installations_clear) struct installations running = {0};
 	const struct adopt_server *old = survey->seen.servers;
-	if (old->machine.seen == TRI_YES && installations_running(old->name, survey->config.binary, NULL, &running, &survey->job->err))
+	if (old->machine.seen == TRI_YES && installations_running(old->name, survey->config.binary, nullptr, &running, &survey->job->err))
 		return -1;
 	for (size_t i = 0; old->datadir && !site->source && i < running.count; i++)
 		if (host_paths_equal(old->name, running.items[i].datadir, old->datadir))

@@ -1,7 +1,6 @@
 /* compare.h - compares the nodes' settings with the old primary's: their option files before they start, their variables before one is promoted.
  * It changes nothing. */
-#ifndef SYSTOLE_CLI_ADOPT_COMPARE_H
-#define SYSTOLE_CLI_ADOPT_COMPARE_H
+#pragma once
 
 #include "cli/adopt/survey.h"
 #include "cli/setup/site_options.h"
@@ -10,5 +9,3 @@
 int compare_options(struct survey *survey, struct site_options *site);
 /* Notes in the survey which variables differ on the nodes that Systole runs, and whether the password policy takes Systole's passwords. */
 int compare_variables(struct survey *survey);
-
-#endif

@@ -97,7 +97,7 @@ static int address_return(struct survey *survey)
 {
 	const struct adoption *seen = &survey->seen;
 	return seen->address && seen->servers[OLD].machine.seen == TRI_YES
-		   ? remote_run(seen->servers->name, WORDS("address_add", seen->address, survey->prefix), NULL, &survey->job->err)
+		   ? remote_run(seen->servers->name, WORDS("address_add", seen->address, survey->prefix), nullptr, &survey->job->err)
 		   : 0;
 }
 
@@ -131,8 +131,8 @@ static int old_catch_up(struct survey *survey)
 		if (catch_up_wait(survey, OLD, i, ARRIVAL_MS) || server_observe(survey, OLD))
 			return -1;
 	}
-	return old->facts.has_source == TRI_YES &&
-		       (context_do(link, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(link, STATEMENT_FORGET_SOURCE, err, NULL))
+	return old->facts.has_source == TRI_YES && (context_do(link, STATEMENT_STOP_REPLICATION, err, nullptr) ||
+						    context_do(link, STATEMENT_FORGET_SOURCE, err, nullptr))
 		   ? error_wrap(err, "%s", old->name)
 		   : 0;
 }
@@ -141,7 +141,7 @@ static int old_catch_up(struct survey *survey)
 static int old_semisync_set(struct survey *survey, const char *variable, const char *value)
 {
 	struct error failed;
-	return variable && context_do(survey->links[OLD], STATEMENT_SET_VARIABLE, &failed, "name", variable, "value", value, NULL)
+	return variable && context_do(survey->links[OLD], STATEMENT_SET_VARIABLE, &failed, "name", variable, "value", value, nullptr)
 		   ? job_fail(survey->job, "%s: %s", survey->seen.servers[OLD].name, failed.sentence)
 		   : 0;
 }
@@ -152,7 +152,7 @@ static int writes_return(struct survey *survey)
 {
 	struct job *job = survey->job;
 	const char *name = survey->seen.servers[OLD].name;
-	_cleanup_free_ char *variable = NULL;
+	_cleanup_free_ char *variable = nullptr;
 	if (nodes_close(survey) || server_observe_anew(survey, OLD) ||
 	    outside_ask(survey->links[OLD], STATEMENT_ADOPT_WAITS, "Variable_name", &variable, &job->err) ||
 	    old_semisync_set(survey, variable, "OFF"))
@@ -178,7 +178,7 @@ static int address_release(struct survey *survey)
 	const struct adoption *seen = &survey->seen;
 	if (!seen->servers[OLD].machine.has_address)
 		return 0;
-	return remote_run(seen->servers->name, WORDS("address_release", seen->address), NULL, &survey->job->err);
+	return remote_run(seen->servers->name, WORDS("address_release", seen->address), nullptr, &survey->job->err);
 }
 
 /* Checks that the old primary is still read-only, and that every node has all its transactions. It asks on the session that has closed
@@ -245,7 +245,7 @@ static int cutover_undo(struct survey *survey, bool lifted)
 static int writes_move(const struct job_step *step)
 {
 	struct survey *survey = step->data;
-	signals_set(SIGNALS_IGNORE, NULL);
+	signals_set(SIGNALS_IGNORE, nullptr);
 	if (survey->job->request->lost)
 		return address_release(survey) || promotion_allow(survey->job) || !primary_wait(survey) ? -1 : 0;
 	if (old_close(survey) || nodes_catch_up(survey, ARRIVAL_MS) || address_release(survey) || nodes_compare(survey))
@@ -307,14 +307,13 @@ static char *why_not_settled(const struct job *job, const struct node_view *node
 {
 	if (node == database_primary(job->database) &&
 	    (node->trouble_id == REASON_NO_REPLICA_ACKNOWLEDGES || node->trouble_id == REASON_COMMITS_WAIT))
-		return NULL;
+		return nullptr;
 	return database_primary(job->database) ? why_not_in_sync(job, node) : str_dup("there is no primary yet");
 }
 
-static char *why_not_alone(const struct job *job, const struct node_view *node)
+static char *why_not_alone(const struct job *, const struct node_view *node)
 {
-	(void)job;
-	return node->trouble_id == REASON_NO_REPLICA_ACKNOWLEDGES ? NULL : str_dup("it is switching to running without a replica");
+	return node->trouble_id == REASON_NO_REPLICA_ACKNOWLEDGES ? nullptr : str_dup("it is switching to running without a replica");
 }
 
 /* Waits until a node is the primary, and the adopted nodes that are online are in sync. Replication lag extends the time limit. */
@@ -347,13 +346,12 @@ static int old_join(const struct job_step *step)
 	    (old->is_node ? node_adopt(survey, OLD, why_not_in_sync)
 			  : old_attach(survey, primary, survey->seen.address ? survey->seen.address : name)))
 		return -1;
-	return witness_admit(step->job) ? -1 : old_primary_store(survey, NULL);
+	return witness_admit(step->job) ? -1 : old_primary_store(survey, nullptr);
 }
 
-static char *why_not_fit(const struct job *job, const struct node_view *node)
+static char *why_not_fit(const struct job *, const struct node_view *node)
 {
-	(void)job;
-	return str_empty(node->unfit) ? NULL : str_dup(node->unfit);
+	return str_empty(node->unfit) ? nullptr : str_dup(node->unfit);
 }
 
 /* Tells the adopted node that it has the other one's data, which it follows, and waits until it may be promoted. Does nothing unless
@@ -380,7 +378,7 @@ static int cutover_prepare(const struct job_step *step)
 /* Says how far the comparison with the old primary is. Any node may be promoted, so a difference is named before the question. */
 static void comparison_say(const struct database *database)
 {
-	_cleanup_free_ char *line = equality_line(database, (int64_t)clock_wall_s()), *problem = equality_problem(database, NULL);
+	_cleanup_free_ char *line = equality_line(database, (int64_t)clock_wall_s()), *problem = equality_problem(database, nullptr);
 	if (line)
 		job_say("%s To compare them now, at full speed:\n    systole compare", line);
 	if (problem)
@@ -404,8 +402,8 @@ static void cutover_add(struct survey *survey)
 	if (old->events && survey->seen.manages_events)
 		job_say("The scheduled events stop on %s, and run on the new primary.", old->name);
 	job_leaves(job, "The writes have not moved to the cluster. " JOB_AGAIN);
-	job_add(job, cutover_prepare, survey, NULL, "Wait until the nodes are ready to take over");
-	job_add(job, writes_move, survey, NULL, "Move the writes%s%s from %s to a node", survey->seen.address ? " and " : "",
+	job_add(job, cutover_prepare, survey, nullptr, "Wait until the nodes are ready to take over");
+	job_add(job, writes_move, survey, nullptr, "Move the writes%s%s from %s to a node", survey->seen.address ? " and " : "",
 		OR_EMPTY(survey->seen.address), old->name);
 }
 
@@ -424,9 +422,9 @@ int adopt_finish(struct survey *survey)
 	if (moves)
 		cutover_add(survey);
 	job_leaves(job, "The writes have moved to the cluster. " JOB_AGAIN);
-	job_add(job, nodes_settle, survey, NULL, "Wait until the nodes replicate from the new primary");
+	job_add(job, nodes_settle, survey, nullptr, "Wait until the nodes replicate from the new primary");
 	if (!lost)
-		job_add(job, old_join, survey, NULL,
+		job_add(job, old_join, survey, nullptr,
 			old->is_node ? "Restart %s as a replica, under Systole" : "Make %s an external replica", old->name);
 	if (job_run(job))
 		return -1;
@@ -477,7 +475,7 @@ static int old_primary_name(const struct job_step *step)
 static int writes_give_back(const struct job_step *step)
 {
 	struct survey *survey = step->data;
-	signals_set(SIGNALS_IGNORE, NULL);
+	signals_set(SIGNALS_IGNORE, nullptr);
 	int rc = writes_return(survey);
 	if (rc && !(server_observe_anew(survey, OLD) == 0 && survey->seen.servers[OLD].facts.writable == TRI_YES))
 		job_say("Nobody can write.");
@@ -500,11 +498,11 @@ int adopt_back(struct survey *survey)
 	}
 	if (survey_judge(survey, ADOPT_BACK))
 		return -1;
-	job_add(job, old_primary_name, survey, NULL, "Name %s as the server that the nodes are to follow", old->name);
+	job_add(job, old_primary_name, survey, nullptr, "Name %s as the server that the nodes are to follow", old->name);
 	if (primary)
 		job_add(job, old_resync, survey, primary->name, "Let %s catch up with %s", old->name, primary->name);
 	job_leaves(job, "Run this again, or give the writes to the cluster with --finish.");
-	job_add(job, writes_give_back, survey, NULL, "Give the writes%s%s back to %s%s", survey->seen.address ? " and " : "",
+	job_add(job, writes_give_back, survey, nullptr, "Give the writes%s%s back to %s%s", survey->seen.address ? " and " : "",
 		OR_EMPTY(survey->seen.address), old->name, primary ? ": writes pause" : "");
 	return job_run(job) ? -1 : job_say("Done. Take read_only=ON out of the option file of %s.", old->name);
 }

@@ -40,8 +40,8 @@ static int mode_raise(struct context *link, const char *mode, const char *from, 
 	enum statement lasting = dialect_statement(link->dialect, STATEMENT_ADOPT_PERSIST) && str_equal(mode, "ON")
 				     ? STATEMENT_ADOPT_PERSIST
 				     : STATEMENT_SET_VARIABLE;
-	return context_do(link, lasting, err, "name", "enforce_gtid_consistency", "value", "ON", NULL) ||
-		       context_do(link, lasting, err, "name", "gtid_mode", "value", mode, NULL)
+	return context_do(link, lasting, err, "name", "enforce_gtid_consistency", "value", "ON", nullptr) ||
+		       context_do(link, lasting, err, "name", "gtid_mode", "value", mode, nullptr)
 		   ? -1
 		   : 0;
 }
@@ -95,8 +95,8 @@ static int dual_primary_end(const struct job_step *step)
 	if (outside_close(survey->links[number], err) || outside_observe(survey->links[number], &source->facts, err))
 		return error_wrap(err, "%s", source->name);
 	return outside_wait(survey->links[0], source->facts.executed, WAIT_SOON_MS, 0, err) ||
-		       context_do(survey->links[0], STATEMENT_STOP_REPLICATION, err, NULL) ||
-		       context_do(survey->links[0], STATEMENT_FORGET_SOURCE, err, NULL)
+		       context_do(survey->links[0], STATEMENT_STOP_REPLICATION, err, nullptr) ||
+		       context_do(survey->links[0], STATEMENT_FORGET_SOURCE, err, nullptr)
 		   ? error_wrap(err, "%s", survey->seen.servers[0].name)
 		   : 0;
 }
@@ -108,19 +108,18 @@ static int old_prepare(const struct job_step *step)
 	struct context *link = survey->links[0];
 	const char *name = survey->seen.servers[0].name;
 	_cleanup_free_ char *unloaded = outside_value(link, STATEMENT_CLONE_MISSING, "found");
-	return (unloaded && context_do(link, STATEMENT_ADOPT_CLONE, &job->err, NULL)) || accounts_make(link, false, &job->err) ||
+	return (unloaded && context_do(link, STATEMENT_ADOPT_CLONE, &job->err, nullptr)) || accounts_make(link, false, &job->err) ||
 		       outside_mark(link, name, job->database->record.epoch, false, &job->err) || old_events_record(link, &job->err)
 		   ? error_wrap(&job->err, "%s", name)
 		   : old_primary_store(survey, survey->named);
 }
 
-static char *why_not_following(const struct job *job, const struct node_view *node)
+static char *why_not_following(const struct job *, const struct node_view *node)
 {
-	(void)job;
 	if (node->failure || node_is_troubled(node))
 		return str_dup(node->failure ? node->failure : node->trouble);
 	if (node->state == NODE_FOLLOWS_OLD_PRIMARY)
-		return NULL;
+		return nullptr;
 	return node->state == NODE_PROVISIONING ? node_state(node) : str_dup("it does not replicate yet");
 }
 
@@ -146,12 +145,12 @@ int adopt_follow(struct survey *survey)
 	job_leaves(job, "%s is still the primary, and takes writes. " JOB_AGAIN, old->name);
 	site_options_add(job, &site);
 	if (adopt_lacks_gtids(&survey->seen))
-		job_add(job, gtids_switch_on, survey, NULL, "Switch GTIDs on, on %s and its replicas", old->name);
+		job_add(job, gtids_switch_on, survey, nullptr, "Switch GTIDs on, on %s and its replicas", old->name);
 	for (const struct adopt_server *peer = old + 1; peer < end; peer++)
 		if (peer->is_source)
 			job_add(job, dual_primary_end, survey, peer->name, "Make %s read-only, and stop %s replicating from it", peer->name,
 				old->name);
-	job_add(job, old_prepare, survey, NULL, "Give %s Systole's accounts%s and the schema systole", old->name,
+	job_add(job, old_prepare, survey, nullptr, "Give %s Systole's accounts%s and the schema systole", old->name,
 		survey->links[0]->dialect->has_clone ? ", the plugin clone" : "");
 	/* Replicas come first, so that empty nodes are copied from them, and not from the server that clients use. */
 	for (int empty = 0; empty <= 1; empty++)

@@ -1,9 +1,6 @@
 /* follow.h - the first half of an adoption: the nodes become replicas of the old primary. Its writes do not pause. */
-#ifndef SYSTOLE_CLI_ADOPT_FOLLOW_H
-#define SYSTOLE_CLI_ADOPT_FOLLOW_H
+#pragma once
 
 #include "cli/adopt/survey.h"
 
 int adopt_follow(struct survey *survey);
-
-#endif

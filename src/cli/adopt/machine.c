@@ -9,9 +9,9 @@
 
 void machine_look(const struct job *job, const struct config *config, const char *address, struct adopt_server *server)
 {
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = nullptr;
 	struct error err = {.sentence = "its answer is not complete"};
-	const char *database = server->is_node && server->not_adopted ? job->database->name : NULL;
+	const char *database = server->is_node && server->not_adopted ? job->database->name : nullptr;
 	if (remote_is_allowed(server->name) &&
 	    (remote_run(server->name, WORDS("machine_describe", OR_EMPTY(address), config->datadir, OR_EMPTY(server->pid_file), database),
 			&output, &err) ||
@@ -23,7 +23,7 @@ int machine_describe(struct job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct statvfs disk;
-	_cleanup_free_ char *version = NULL;
+	_cleanup_free_ char *version = nullptr;
 	if (context_open(ctx, job->env, &job->err) || server_foresee(ctx, &job->err) ||
 	    program_run(&(struct program){.argv = WORDS(ctx->config.binary, "--no-defaults", "--version"), .ret_output = &version},
 			&job->err))

@@ -1,6 +1,5 @@
 /* machine.h - finds out what an adoption must know of a machine. It changes nothing, and the old primary's need not have Systole. */
-#ifndef SYSTOLE_CLI_ADOPT_MACHINE_H
-#define SYSTOLE_CLI_ADOPT_MACHINE_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "core/setup/adopt.h"
@@ -9,5 +8,3 @@
 void machine_look(const struct job *job, const struct config *config, const char *address, struct adopt_server *server);
 /* Prints, for `systole adopt --node`, the server_id, free space and version of the server here, or why it cannot start. Returns 0. */
 int machine_describe(struct job *job);
-
-#endif

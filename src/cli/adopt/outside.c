@@ -24,15 +24,15 @@ int outside_ask(struct context *link, enum statement statement, const char *colu
 	if (!link->sql)
 		return error_set(err, OCF_ERR_GENERIC, "it does not answer");
 	if (dialect_statement(link->dialect, statement) &&
-	    context_query(link, link->sql, statement, &rows, err, "history", "1", "user", own ? own : "", NULL) != SQL_OK)
+	    context_query(link, link->sql, statement, &rows, err, "history", "1", "user", own ? own : "", nullptr) != SQL_OK)
 		return -1;
-	str_set(value, str_empty(sql_value(&rows, 0, column)) ? NULL : sql_value(&rows, 0, column));
+	str_set(value, str_empty(sql_value(&rows, 0, column)) ? nullptr : sql_value(&rows, 0, column));
 	return 0;
 }
 
 char *outside_value(struct context *link, enum statement statement, const char *column)
 {
-	char *value = NULL;
+	char *value = nullptr;
 	struct error ignored;
 	(void)outside_ask(link, statement, column, &value, &ignored);
 	return value;
@@ -73,12 +73,12 @@ int outside_wait(struct context *link, const struct gtid_set *wanted, uint64_t p
 static int sessions_kill(struct context *link, bool all, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(link, link->sql, STATEMENT_ADOPT_SESSIONS, &rows, err, NULL) != SQL_OK)
+	if (context_query(link, link->sql, STATEMENT_ADOPT_SESSIONS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *id = sql_value(&rows, i, "id");
 		bool due = all || (number_or(sql_value(&rows, i, "busy"), 0) && number_or(sql_value(&rows, i, "seconds"), 0));
-		if (due && number_or(id, 0) && context_do(link, STATEMENT_KILL_SESSION, err, "id", id, NULL) &&
+		if (due && number_or(id, 0) && context_do(link, STATEMENT_KILL_SESSION, err, "id", id, nullptr) &&
 		    sql_errno(link->sql) != NO_SUCH_SESSION)
 			return -1;
 	}
@@ -95,7 +95,7 @@ static int writable_check(struct context *link, enum tri wanted, struct error *e
 
 int outside_close(struct context *link, struct error *err)
 {
-	for (int tries = 1; context_do(link, STATEMENT_CLOSE_WRITES, err, NULL); tries++)
+	for (int tries = 1; context_do(link, STATEMENT_CLOSE_WRITES, err, nullptr); tries++)
 		if (tries == CLOSE_TRIES || sessions_kill(link, false, err))
 			return -1;
 	return sessions_kill(link, true, err) ? -1 : writable_check(link, TRI_NO, err);
@@ -103,7 +103,7 @@ int outside_close(struct context *link, struct error *err)
 
 int outside_open(struct context *link, struct error *err)
 {
-	return context_do(link, STATEMENT_OPEN_WRITES, err, NULL) ? -1 : writable_check(link, TRI_YES, err);
+	return context_do(link, STATEMENT_OPEN_WRITES, err, nullptr) ? -1 : writable_check(link, TRI_YES, err);
 }
 
 int outside_mark(struct context *link, const char *name, uint64_t above, bool always, struct error *err)
@@ -113,9 +113,9 @@ int outside_mark(struct context *link, const char *name, uint64_t above, bool al
 	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)(own > above ? own : above) + 1);
 	if (own > above && !always)
 		return 0;
-	if (context_do(link, STATEMENT_AGENT_WRITES, err, NULL) || (!has && marks_create(link, NULL, err)))
+	if (context_do(link, STATEMENT_AGENT_WRITES, err, nullptr) || (!has && marks_create(link, nullptr, err)))
 		return -1;
-	return context_do(link, STATEMENT_MARK, err, "epoch", epoch, "node", name, "reason", "outside of the cluster", NULL);
+	return context_do(link, STATEMENT_MARK, err, "epoch", epoch, "node", name, "reason", "outside of the cluster", nullptr);
 }
 
 /* Switches semi-sync off on the server, under the plugin's old and new names. Otherwise it would wait for acknowledgements of what it
@@ -124,8 +124,8 @@ static int semisync_off(struct context *link, struct error *err)
 {
 	static const char *const names[] = {"rpl_semi_sync_master_enabled", "rpl_semi_sync_slave_enabled", "rpl_semi_sync_source_enabled",
 					    "rpl_semi_sync_replica_enabled"};
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
-		if (context_do(link, STATEMENT_SET_VARIABLE, err, "name", names[i], "value", "OFF", NULL) &&
+	for (size_t i = 0; i < countof(names); i++)
+		if (context_do(link, STATEMENT_SET_VARIABLE, err, "name", names[i], "value", "OFF", nullptr) &&
 		    sql_errno(link->sql) != NO_SUCH_VARIABLE)
 			return -1;
 	return 0;
@@ -135,22 +135,22 @@ int outside_follow(struct context *link, const struct context *source, const cha
 		   struct error *err)
 {
 	_cleanup_(server_facts_clear) struct server_facts now = {0};
-	if (context_do(link, STATEMENT_STOP_CHANNELS, err, NULL) || semisync_off(link, err) || outside_observe(link, &now, err))
+	if (context_do(link, STATEMENT_STOP_CHANNELS, err, nullptr) || semisync_off(link, err) || outside_observe(link, &now, err))
 		return -1;
 	_cleanup_free_ char *position = gtid_set_position(now.executed), *number = str_printf("%llu", (unsigned long long)port);
 	/* A server without a certificate can still be a client of TLS, unless it is a MySQL 5.7 with yaSSL. */
 	const struct tls_files tls = {.required = source->is_encrypted && (link->is_encrypted || link->series >= 800)};
 	if (!position)
 		return error_set(err, OCF_ERR_GENERIC, "its GTIDs are not a valid position to replicate from");
-	return (now.has_source == TRI_YES && context_do(link, STATEMENT_FORGET_SOURCE, err, NULL)) ||
+	return (now.has_source == TRI_YES && context_do(link, STATEMENT_FORGET_SOURCE, err, nullptr)) ||
 		       (dialect_statement(link->dialect, STATEMENT_SET_POSITION) &&
-			context_do(link, STATEMENT_SET_POSITION, err, "set", position, NULL)) ||
-		       context_do(link, STATEMENT_SET_VARIABLE, err, "name", "slave_net_timeout", "value", "6", NULL) ||
+			context_do(link, STATEMENT_SET_POSITION, err, "set", position, nullptr)) ||
+		       context_do(link, STATEMENT_SET_VARIABLE, err, "name", "slave_net_timeout", "value", "6", nullptr) ||
 		       context_do(link, STATEMENT_SET_SOURCE, err, "host", host, "port", number, "user", account->user, "password",
-				  account->password, TLS_ARGUMENTS(tls), "delay", "0", NULL) ||
+				  account->password, TLS_ARGUMENTS(tls), "delay", "0", nullptr) ||
 		       (dialect_statement(link->dialect, STATEMENT_ADOPT_ACCOUNT) &&
-			context_do(link, STATEMENT_ADOPT_ACCOUNT, err, "user", account->user, "password", account->password, NULL)) ||
-		       context_do(link, STATEMENT_RESUME_REPLICATION, err, NULL)
+			context_do(link, STATEMENT_ADOPT_ACCOUNT, err, "user", account->user, "password", account->password, nullptr)) ||
+		       context_do(link, STATEMENT_RESUME_REPLICATION, err, nullptr)
 		   ? -1
 		   : 0;
 }

@@ -84,11 +84,12 @@ int survey_connect(struct survey *survey, size_t number)
 
 static int variables_look(struct context *link, struct adopt_server *server, struct error *err)
 {
-	static const char *const needed[] = {"GRANT SELECT, INSERT, CREATE, RELOAD, PROCESS, CREATE USER, SUPER, EVENT ON *.* TO it", NULL};
+	static const char *const needed[] = {"GRANT SELECT, INSERT, CREATE, RELOAD, PROCESS, CREATE USER, SUPER, EVENT ON *.* TO it",
+					     nullptr};
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0}, log = {0};
 	if (outside_observe(link, &server->facts, err) ||
-	    context_query(link, link->sql, STATEMENT_ADOPT_OBSERVE, &rows, err, NULL) != SQL_OK ||
-	    context_query(link, link->sql, STATEMENT_ADOPT_BINLOG, &log, err, NULL) != SQL_OK)
+	    context_query(link, link->sql, STATEMENT_ADOPT_OBSERVE, &rows, err, nullptr) != SQL_OK ||
+	    context_query(link, link->sql, STATEMENT_ADOPT_BINLOG, &log, err, nullptr) != SQL_OK)
 		return -1;
 	(void)server_version_parse(sql_server_info(link->sql), &server->version);
 	server->log_bin = number_or(sql_value(&rows, 0, "log_bin"), 0);
@@ -111,20 +112,21 @@ static char *account_taken(struct context *link, const struct adopt_server *old)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	const char *user = link->credentials.replication.user;
 	struct error ignored;
-	struct sql *sql = NULL;
-	if (!user || context_query(link, link->sql, STATEMENT_ACCOUNT_EXISTS, &rows, &ignored, "user", user, NULL) != SQL_OK || !rows.rows)
-		return NULL;
+	struct sql *sql = nullptr;
+	if (!user || context_query(link, link->sql, STATEMENT_ACCOUNT_EXISTS, &rows, &ignored, "user", user, nullptr) != SQL_OK ||
+	    !rows.rows)
+		return nullptr;
 	enum sql_outcome outcome =
 	    context_connect_peer(link, &(struct peer_facts){.name = (char *)OLD_PRIMARY_NAME, .address = old->name, .port = old->port},
 				 clock_now_ms() + CONNECT_MS, &sql, &ignored);
 	sql_close(sql);
-	return outcome == SQL_DENIED ? str_dup(user) : NULL;
+	return outcome == SQL_DENIED ? str_dup(user) : nullptr;
 }
 
 static int tables_look(struct context *link, struct adopt_server *old, struct error *err)
 {
 	const enum statement by_copy = old->version.flavour == GTID_FLAVOUR_MARIADB ? STATEMENT_DUMP_LOSES : STATEMENT_FILES_LOSE;
-	_cleanup_free_ char *bytes = NULL, *prepared = NULL;
+	_cleanup_free_ char *bytes = nullptr, *prepared = nullptr;
 	link->answer_ms = TABLES_MS;
 	bool failed = engines_read(link, link->sql, &old->unsafe_tables, &old->conversions, err) ||
 		      outside_ask(link, STATEMENT_SITE_MEMORY, "found", &old->memory_tables, err) ||
@@ -132,7 +134,7 @@ static int tables_look(struct context *link, struct adopt_server *old, struct er
 		      (!link->dialect->has_clone && (outside_ask(link, STATEMENT_DUMP_UNREADABLE, "lost", &old->invalid_views, err) ||
 						     outside_ask(link, STATEMENT_XA_PREPARED, "formatID", &prepared, err))) ||
 		      outside_ask(link, STATEMENT_DATA_SIZE, "bytes", &bytes, err);
-	old->has_prepared = prepared != NULL;
+	old->has_prepared = prepared != nullptr;
 	old->bytes = number_or(bytes, 0);
 	link->answer_ms = ANSWER_MS;
 	return failed ? -1 : 0;
@@ -160,12 +162,12 @@ static int neighbours_add(struct survey *survey, size_t number)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct context *link = survey->links[number];
 	struct error *err = &survey->job->err;
-	if (context_query(link, link->sql, STATEMENT_ADOPT_REPLICAS, &rows, err, NULL) != SQL_OK)
+	if (context_query(link, link->sql, STATEMENT_ADOPT_REPLICAS, &rows, err, nullptr) != SQL_OK)
 		return error_wrap(err, "the replicas of %s cannot be listed", survey->seen.servers[number].name);
 	for (size_t i = 0; i < rows.rows; i++) {
 		if (survey->seen.count > SERVERS_MAX)
 			return error_set(err, OCF_ERR_GENERIC, "more than %d servers replicate from the old primary", SERVERS_MAX);
-		const char *from = sql_value(&rows, i, "host"), *colon = from ? strchr(from, ':') : NULL;
+		const char *from = sql_value(&rows, i, "host"), *colon = from ? strchr(from, ':') : nullptr;
 		_cleanup_free_ char *host = colon && !strchr(colon + 1, ':') ? str_ndup(from, (size_t)(colon - from)) : str_dup(from);
 		if (host && host_has_plain_letters(host) && !str_equal(sql_value(&rows, i, "user"), link->credentials.replication.user) &&
 		    !(survey->seen.address && hosts_are_same(host, survey->seen.address)))
@@ -251,7 +253,7 @@ static void cluster_look(struct survey *survey)
 		server->online = node->online && !node->standby;
 		server->not_adopted = node->not_adopted;
 		bool excused = survey_is_pair(survey) && node->unfit_id == REASON_TOO_FEW_NODES;
-		server->unfit = str_empty(node->unfit) || node->published.role != ROLE_REPLICA || excused ? NULL : str_dup(node->unfit);
+		server->unfit = str_empty(node->unfit) || node->published.role != ROLE_REPLICA || excused ? nullptr : str_dup(node->unfit);
 	}
 }
 
@@ -341,11 +343,11 @@ int node_adopt(struct survey *survey, size_t number, job_why_not *why_not)
 	_cleanup_free_ char *ban = adopt_ban_id(job->database->name, server->name), *datadir = str_printf("datadir=%s", config->datadir),
 			    *file = str_printf("config=%s", config->config),
 			    *port = str_printf("port=%llu", (unsigned long long)config->port),
-			    *mask = setup_mask_command(&(struct setup){.parameters = {(char *[]){datadir, file, port, NULL}, 3}});
+			    *mask = setup_mask_command(&(struct setup){.parameters = {(char *[]){datadir, file, port, nullptr}, 3}});
 	if (server->not_adopted && server->machine.seen == TRI_YES &&
 	    remote_run_long(server->name, WORDS("server_stop", config->datadir, mask), &job->err))
 		return -1;
-	if ((server->not_adopted && constraints_delete(job, ban, NULL)) || job_wait(job, server->name, why_not_started, START_MS))
+	if ((server->not_adopted && constraints_delete(job, ban, nullptr)) || job_wait(job, server->name, why_not_started, START_MS))
 		return -1;
 	return job_wait(job, server->name, why_not, WAIT_SOON_MS);
 }

@@ -1,6 +1,5 @@
 /* survey.h - the look before an adoption: the old primary, the nodes, whoever replicates with them, and their machines. Changes nothing. */
-#ifndef SYSTOLE_CLI_ADOPT_SURVEY_H
-#define SYSTOLE_CLI_ADOPT_SURVEY_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "cli/job/wait.h"
@@ -33,5 +32,3 @@ int old_primary_store(struct survey *survey, const char *value);
  * first stops and masks the system's own server, if that machine was reached, and lifts the ban. */
 int node_adopt(struct survey *survey, size_t number, job_why_not *why_not);
 void survey_clear(struct survey *survey);
-
-#endif

@@ -28,7 +28,7 @@ static struct recipient recipient_read(const struct overview *overview, const ch
 	    .agent = overview_find(overview, "string(%s/../@path)", xpath),
 	    .gets = {[NEWS_TROUBLE] = count_of(overview, for_troubles), [NEWS_CHANGE] = count_of(overview, for_changes)}};
 	static const char *const owners[] = {"..", "."};
-	for (size_t owner = 0; owner < ARRAY_LENGTH(owners); owner++) {
+	for (size_t owner = 0; owner < countof(owners); owner++) {
 		_cleanup_free_ char *pairs = str_printf("(%s/%s/instance_attributes[not(rule)]/nvpair[@value])", xpath, owners[owner]);
 		for (size_t i = 1; i <= count_of(overview, pairs); i++)
 			words_take(&recipient.variables,
@@ -84,7 +84,7 @@ bool recipient_is_mail(const char *address)
 const char *why_not_recipient(const char *address)
 {
 	bool is_known = is_url(address) || *address == '/' || recipient_is_mail(address);
-	return is_known && !strpbrk(address, " \t\r\n") ? NULL : "expected one mail address, a URL or the path of a program";
+	return is_known && !strpbrk(address, " \t\r\n") ? nullptr : "expected one mail address, a URL or the path of a program";
 }
 
 int recipient_send(const struct recipient *recipient, const char *node, const char *database, enum news news, const char *message,
@@ -99,5 +99,5 @@ int recipient_send(const struct recipient *recipient, const char *node, const ch
 	words_take(&call, str_printf("CRM_alert_recipient=%s", recipient->address));
 	words_take(&call, str_printf("CRM_alert_attribute_name=%s-%s", database, news == NEWS_CHANGE ? "change" : "trouble"));
 	words_take(&call, str_printf("CRM_alert_attribute_value=%s", message));
-	return remote_run(node, (const char *const *)call.items, NULL, err);
+	return remote_run(node, (const char *const *)call.items, nullptr, err);
 }

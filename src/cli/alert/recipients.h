@@ -1,7 +1,6 @@
 /* recipients.h - who is told of troubles and of changes of the primary, by the alerts of the CIB that run alert_systole, and the door
  * through which they are told. */
-#ifndef SYSTOLE_CLI_ALERT_RECIPIENTS_H
-#define SYSTOLE_CLI_ALERT_RECIPIENTS_H
+#pragma once
 
 #include "base/error.h"
 #include "cli/view/overview.h"
@@ -44,7 +43,5 @@ const char *why_not_recipient(const char *address);
 bool recipient_is_mail(const char *address);
 /* Runs the alert agent on a node as Pacemaker would, as hacluster, and waits for it. The message is a subject, an empty line and a text.
  * Another node needs --ssh. */
-int recipient_send(const struct recipient *recipient, const char *node, const char *database, enum news news, const char *message,
-		   struct error *err);
-
-#endif
+[[nodiscard]] int recipient_send(const struct recipient *recipient, const char *node, const char *database, enum news news,
+				 const char *message, struct error *err);

@@ -106,7 +106,7 @@ static int alert_load(const struct job_step *step)
 	for (char **node = plan->machines.items; *node; node++) {
 		if (!remote_is_allowed(*node))
 			printf("On %s, unless it was done there: systemctl enable --now " TIMER "\n", *node);
-		else if (remote_run(*node, WORDS("units_enable", TIMER), NULL, &step->job->err))
+		else if (remote_run(*node, WORDS("units_enable", TIMER), nullptr, &step->job->err))
 			return -1;
 	}
 	return 0;
@@ -115,13 +115,13 @@ static int alert_load(const struct job_step *step)
 void alert_test_add(struct job *job, struct alert_plan *plan)
 {
 	if (plan->address)
-		job_add(job, test_send, plan, NULL, "Send a test message");
+		job_add(job, test_send, plan, nullptr, "Send a test message");
 }
 
 void alert_load_add(struct job *job, struct alert_plan *plan)
 {
 	if (plan->address)
-		job_add(job, alert_load, plan, NULL, "Set up the notifications");
+		job_add(job, alert_load, plan, nullptr, "Set up the notifications");
 }
 
 int alert_command(struct job *job)

@@ -1,6 +1,5 @@
 /* setup_alert.h - the part of `systole setup` that gives the alert agent a recipient. */
-#ifndef SYSTOLE_CLI_ALERT_SETUP_ALERT_H
-#define SYSTOLE_CLI_ALERT_SETUP_ALERT_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -21,5 +20,3 @@ void alert_command_print(const struct alert_plan *plan);
 
 /* `systole setup --alert` for the databases that a cluster has. */
 int alert_command(struct job *job);
-
-#endif

@@ -52,9 +52,9 @@ void sending_advise(const struct adviser *adviser, const struct overview *overvi
 		advise(adviser, "this node has not looked for troubles lately. Its timer must run `systole metrics --notify`",
 		       "systemctl enable --now systole-metrics.timer");
 	if (any_is_mail(&recipients) && !has_sendmail()) {
-		advise(adviser, "this node cannot send mail. Install a mail transfer agent that has the program sendmail", NULL);
+		advise(adviser, "this node cannot send mail. Install a mail transfer agent that has the program sendmail", nullptr);
 	} else if (!str_empty(failure)) {
 		_cleanup_free_ char *sentence = str_printf("the last message of this node has failed: %s", failure);
-		advise(adviser, sentence, NULL);
+		advise(adviser, sentence, nullptr);
 	}
 }

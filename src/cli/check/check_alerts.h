@@ -1,6 +1,5 @@
 /* check_alerts.h - whether anybody would be told of a trouble. Its findings are advice, because a site may have other monitoring. */
-#ifndef SYSTOLE_CLI_CHECK_CHECK_ALERTS_H
-#define SYSTOLE_CLI_CHECK_CHECK_ALERTS_H
+#pragma once
 
 #include "cli/check/check_upgrade.h"
 
@@ -8,5 +7,3 @@
 void recipients_advise(const struct adviser *adviser, const struct overview *overview);
 /* Advises if it has one, and this node does not look for troubles, or cannot send. */
 void sending_advise(const struct adviser *adviser, const struct overview *overview);
-
-#endif

@@ -76,8 +76,8 @@ int newcomer_backups_check(struct job *job, const char *machine)
 	words_take(&call, identity_format(&primary->published.identity));
 	for (char **parameter = database->parameters; *parameter; parameter++)
 		words_add_one(&call, *parameter);
-	if (remote_run(machine, WORDS("systole_require", "0.7.0"), NULL, &job->err) == 0 &&
-	    remote_run(machine, (const char *const *)call.items, NULL, &job->err) == 0)
+	if (remote_run(machine, WORDS("systole_require", "0.7.0"), nullptr, &job->err) == 0 &&
+	    remote_run(machine, (const char *const *)call.items, nullptr, &job->err) == 0)
 		return 0;
 	return nodes_lack_nothing(database) ? -1 : job_say("Mend this afterwards: %s.", job->err.sentence);
 }

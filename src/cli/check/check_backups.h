@@ -1,6 +1,5 @@
 /* check_backups.h - whether this machine could archive, take a backup and restore one. */
-#ifndef SYSTOLE_CLI_CHECK_CHECK_BACKUPS_H
-#define SYSTOLE_CLI_CHECK_CHECK_BACKUPS_H
+#pragma once
 
 #include "cli/check/check_report.h"
 #include "cli/job/job.h"
@@ -12,5 +11,3 @@ void backups_check(struct check_report *report, const struct database *database,
 int newcomer_backups_check(struct job *job, const char *machine);
 /* Does that on the machine, whose environment has the resource's parameters. `identity` is the cluster's. Returns the exit status. */
 int newcomer_backups_answer(const char *identity);
-
-#endif

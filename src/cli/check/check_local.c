@@ -62,7 +62,7 @@ static void supervisor_check(struct check_report *report, const struct database 
 static void confinement_check(struct check_report *report, const struct database *database, const struct context *ctx)
 {
 	_cleanup_free_ char *remedy = confinement_apparmor_remedy("", ctx->config.binary),
-			    *denied = remedy ? NULL : confinement_apparmor_denied(&ctx->config);
+			    *denied = remedy ? nullptr : confinement_apparmor_denied(&ctx->config);
 	if (denied) {
 		_cleanup_free_ char *present = str_printf("the server's profile denies %s. To allow it, see " CONFINEMENT_GUIDE, denied);
 		problem_report(report, &(struct finding){.what = "AppArmor", .where = database->name, .present = present});
@@ -83,7 +83,7 @@ static uint64_t data_size(struct context *ctx, struct sql *sql)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	uint64_t bytes = 0;
-	if (sql && ctx->dialect && context_query(ctx, sql, STATEMENT_DATA_SIZE, &rows, &(struct error){0}, NULL) == SQL_OK)
+	if (sql && ctx->dialect && context_query(ctx, sql, STATEMENT_DATA_SIZE, &rows, &(struct error){0}, nullptr) == SQL_OK)
 		(void)parse_u64(OR_EMPTY(sql_value(&rows, 0, "bytes")), 0, UINT64_MAX / 4, &bytes);
 	return bytes;
 }
@@ -119,7 +119,7 @@ static void plugin_report(struct check_report *report, const struct database *da
 static void contents_check(struct check_report *report, const struct database *database, struct context *ctx)
 {
 	_cleanup_free_ char *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED),
-			    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS), *accounts = NULL;
+			    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS), *accounts = nullptr;
 	if (directory && ctx->config.durability != DURABILITY_ASYNC)
 		plugin_report(report, database, ctx->dialect, directory);
 	if (directory) /* the plugin keeps them from writing */
@@ -168,7 +168,7 @@ static void connection_check(struct check_report *report, const struct database 
 				  .address = node->published.address ? node->published.address : node->name,
 				  .port = node->published.address ? node->published.port : ctx->config.port};
 	_cleanup_free_ char *what = str_printf(WAY_TO "%s", node->name);
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error err = {0};
 	check_step_begin();
 	switch (context_connect_peer(ctx, &peer, clock_now_ms() + ctx->answer_ms, &sql, &err)) {

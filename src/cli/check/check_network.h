@@ -1,6 +1,5 @@
 /* check_network.h - what this node needs to get through a network outage. */
-#ifndef SYSTOLE_CLI_CHECK_CHECK_NETWORK_H
-#define SYSTOLE_CLI_CHECK_CHECK_NETWORK_H
+#pragma once
 
 #include "cli/view/finding.h"
 #include "cli/view/overview.h"
@@ -9,5 +8,3 @@
 void network_check(const struct database *database, void (*tell)(void *data, const struct finding *finding), void *data);
 /* Tells whether a text like /etc/hosts has a line for a name. */
 bool hosts_has_name(const char *hosts, const char *name);
-
-#endif

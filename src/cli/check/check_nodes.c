@@ -58,9 +58,9 @@ static void findings_print(struct findings *findings)
 /* Runs `systole check` on a node, and returns its exit status and *ret_output, to be freed. If it cannot: prints why, and returns 2. */
 static int node_check(const struct request *request, const char *node, char **ret_output)
 {
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = nullptr;
 	struct error err = {.sentence = "its answer is not complete"};
-	if (remote_run(node, WORDS("check_run", OR_EMPTY(request->database), request->json ? "--json" : NULL), &output, &err) == 0 &&
+	if (remote_run(node, WORDS("check_run", OR_EMPTY(request->database), request->json ? "--json" : nullptr), &output, &err) == 0 &&
 	    strspn(output, "012") == 1) {
 		*ret_output = str_dup(output + strspn(output + 1, "\n") + 1);
 		return *output - '0';
@@ -79,7 +79,7 @@ int nodes_check(const struct request *request)
 		return 2;
 	for (size_t i = 0; i < overview.size; i++) {
 		const char *node = overview.databases[0].nodes[i].name;
-		_cleanup_free_ char *output = NULL;
+		_cleanup_free_ char *output = nullptr;
 		int status = node_check(request, node, &output);
 		if (status)
 			strbuf_addf(status == 1 ? &failed : &unseen, " %s", node);

@@ -1,6 +1,5 @@
 /* check_nodes.h - `systole check --ssh` and `systole check --options`. Neither changes anything, and each returns an exit status. */
-#ifndef SYSTOLE_CLI_CHECK_CHECK_NODES_H
-#define SYSTOLE_CLI_CHECK_CHECK_NODES_H
+#pragma once
 
 #include "cli/job/request.h"
 
@@ -10,5 +9,3 @@
 int nodes_check(const struct request *request);
 /* Checks that this node's server would accept its option files, with the parameters of --set. */
 int option_files_check(const struct request *request);
-
-#endif

@@ -23,16 +23,16 @@ static void name_add(struct strbuf *names, const char *name)
 
 static void account_judge(const struct account *account, struct strbuf *names)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(printed); i++)
+	for (size_t i = 0; i < countof(printed); i++)
 		if (str_equal(account->password, printed[i].text))
 			name_add(names, account->user);
 }
 
 static void server_accounts_judge(struct context *ctx, struct strbuf *names)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(printed); i++) {
+	for (size_t i = 0; i < countof(printed); i++) {
 		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-		if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_USERS, &rows, &(struct error){0}, "hash", printed[i].hash, NULL) !=
+		if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_USERS, &rows, &(struct error){0}, "hash", printed[i].hash, nullptr) !=
 		    SQL_OK)
 			return;
 		if (sql_value(&rows, 0, "found"))

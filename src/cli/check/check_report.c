@@ -26,7 +26,7 @@ struct libscols_table *findings_table_new(void)
 		abort();
 	scols_table_enable_json(table, true);
 	scols_table_set_name(table, "findings");
-	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++)
+	for (size_t i = 0; i < countof(keys); i++)
 		scols_table_new_column(table, keys[i], 0, 0);
 	return table;
 }
@@ -35,8 +35,8 @@ static void row_add(struct libscols_table *table, const char *result, const stru
 {
 	const char *const data[] = {result,	    finding->where, finding->what,    finding->present,
 				    finding->right, finding->why,   finding->command, reason_id(finding->reason)};
-	struct libscols_line *line = scols_table_new_line(table, NULL);
-	for (size_t i = 0; line && i < ARRAY_LENGTH(data); i++)
+	struct libscols_line *line = scols_table_new_line(table, nullptr);
+	for (size_t i = 0; line && i < countof(data); i++)
 		scols_line_set_data(line, i, data[i] ? data[i] : "");
 }
 

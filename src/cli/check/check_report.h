@@ -1,6 +1,5 @@
 /* check_report.h - what `systole check` has found: it is printed at once for people, or collected for the JSON, and counted. */
-#ifndef SYSTOLE_CLI_CHECK_CHECK_REPORT_H
-#define SYSTOLE_CLI_CHECK_CHECK_REPORT_H
+#pragma once
 
 #include "base/error.h"
 #include "cli/view/finding.h"
@@ -37,5 +36,3 @@ void result_report(struct check_report *report, const struct database *database,
 void note_report(struct check_report *report, const struct database *database, const char *what, const char *sentence);
 /* Prints the JSON or the totals. Returns the exit code: 1 after a problem, else 2 if something was not checked, else 0. */
 int report_end(const struct check_report *report);
-
-#endif

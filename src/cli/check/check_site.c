@@ -131,7 +131,7 @@ static void objects_check(const struct site_check *check, struct sql *sql, enum 
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error err;
-	if (context_query(check->ctx, sql, statement, &rows, &err, NULL) != SQL_OK) {
+	if (context_query(check->ctx, sql, statement, &rows, &err, nullptr) != SQL_OK) {
 		error_wrap(&err, "not checked");
 		tell(check, SITE_NOTE, (struct finding){.what = finding.what, .present = err.sentence});
 		return;
@@ -146,7 +146,7 @@ static void objects_check(const struct site_check *check, struct sql *sql, enum 
 /* Reports MySQL's tables without transactions, with the statements that convert them. They are a problem if nothing here can copy them. */
 static void engines_check(const struct site_check *check, struct sql *sql)
 {
-	_cleanup_free_ char *names = NULL, *statements = NULL;
+	_cleanup_free_ char *names = nullptr, *statements = nullptr;
 	struct finding finding = {
 	    .what = "tables without transactions", .right = "InnoDB", .why = "because " WHY_INNODB ". On the primary:"};
 	struct error err;
@@ -191,7 +191,7 @@ static void tables_check(const struct site_check *check)
 /* Reports scheduled events as a note if manage_events is off. MySQL hides them without the privilege EVENT, so ctx may reconnect as root. */
 static void events_check(const struct site_check *check)
 {
-	static const char *const needed[] = {"GRANT EVENT ON *.* TO it", NULL};
+	static const char *const needed[] = {"GRANT EVENT ON *.* TO it", nullptr};
 	struct context *ctx = check->ctx;
 	_cleanup_free_ char *command =
 	    str_printf("crm_resource --resource %s --set-parameter manage_events --parameter-value true", check->database->name);
@@ -203,7 +203,7 @@ static void events_check(const struct site_check *check)
 		tell(check, SITE_PASSED, finding);
 		return;
 	}
-	_cleanup_free_ char *lacks = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL ? context_lacks(ctx, ctx->sql, needed) : NULL;
+	_cleanup_free_ char *lacks = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL ? context_lacks(ctx, ctx->sql, needed) : nullptr;
 	if (lacks && !context_as_root(ctx)) {
 		finding.present = "Systole's accounts cannot see whether there are any";
 		tell(check, SITE_NOTE, finding);
@@ -225,7 +225,7 @@ static void options_check(const struct site_check *check)
 					      ctx->dialect->expiry_default_s ? "binlog_expire_logs_seconds" : "expire_logs_days");
 	tell(check, SITE_NOTE,
 	     (struct finding){.what = "expiry of binary logs",
-			      .present = expiry ? NULL : "none",
+			      .present = expiry ? nullptr : "none",
 			      .right = "some days",
 			      .why = why,
 			      .command = "systole restart"});

@@ -1,7 +1,6 @@
 /* check_site.h - the part of `systole check` that finds what a failover would change for applications: variables that differ between the
  * servers, MEMORY tables, and scheduled events. It changes nothing. */
-#ifndef SYSTOLE_CLI_CHECK_CHECK_SITE_H
-#define SYSTOLE_CLI_CHECK_CHECK_SITE_H
+#pragma once
 
 #include "cli/view/finding.h"
 #include "cli/view/overview.h"
@@ -18,5 +17,3 @@ typedef void site_report(void *data, enum site_result result, const struct findi
 /* Reports on variables, server_id, MEMORY tables and events, and skips servers that cannot be reached. Does nothing with a single node, or
  * without a replication account. ctx has a session on this node's server, which may be replaced by one of root. */
 void site_check(struct context *ctx, const struct database *database, site_report *report, void *data);
-
-#endif

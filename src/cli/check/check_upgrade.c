@@ -65,7 +65,7 @@ static bool any_file(const char *pattern, const char *has)
 {
 	glob_t found = {0};
 	bool any = false;
-	(void)glob(pattern, GLOB_BRACE, NULL, &found);
+	(void)glob(pattern, GLOB_BRACE, nullptr, &found);
 	for (size_t i = 0; i < found.gl_pathc && !any; i++) {
 		_cleanup_free_ char *text = store_read(found.gl_pathv[i], TEXT_MAX);
 		any = text && strstr(text, has);
@@ -76,7 +76,7 @@ static bool any_file(const char *pattern, const char *has)
 
 static void mount_advise(const struct adviser *adviser, const struct config *config)
 {
-	_cleanup_free_ char *path = realpath(config->datadir, NULL);
+	_cleanup_free_ char *path = realpath(config->datadir, nullptr);
 	struct stat data, var;
 	if (!path || str_equal(path, "/var/lib/mysql") || stat(path, &data) || stat("/var/lib", &var) || data.st_dev == var.st_dev ||
 	    path_exists("/run/systemd/system") != PRESENCE_YES || any_file(DEPENDENCIES "/*.conf", "RequiresMountsFor="))
@@ -92,7 +92,7 @@ static void saved_advise(const struct adviser *adviser, const struct context *ct
 	unsigned long long bytes = 0;
 	glob_t found = {0};
 	struct stat file;
-	(void)glob(pattern, 0, NULL, &found);
+	(void)glob(pattern, 0, nullptr, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		bytes += lstat(found.gl_pathv[i], &file) ? 0 : (unsigned long long)file.st_size;
 	globfree(&found);
@@ -100,7 +100,7 @@ static void saved_advise(const struct adviser *adviser, const struct context *ct
 		return;
 	_cleanup_free_ char *sentence =
 	    str_printf("%s* take %llu MB, and Systole never removes them. Move them to another disk", ctx->aside_prefix, bytes >> 20);
-	advise(adviser, "saved transactions", sentence, NULL);
+	advise(adviser, "saved transactions", sentence, nullptr);
 }
 
 static void format_advise(const struct adviser *adviser, struct context *ctx)
@@ -118,7 +118,7 @@ static void routine_grants_advise(const struct adviser *adviser, struct context 
 {
 	const struct node_view *primary = database_primary(adviser->database);
 	const struct dialect *local = ctx->dialect;
-	struct sql *sql = primary ? server_open(ctx, primary) : NULL;
+	struct sql *sql = primary ? server_open(ctx, primary) : nullptr;
 	ctx->dialect = local;
 	if (!sql)
 		return;
@@ -129,7 +129,7 @@ static void routine_grants_advise(const struct adviser *adviser, struct context 
 		return;
 	_cleanup_free_ char *sentence = str_printf(
 	    "mysql.procs_priv has %s rows here, and %s on %s. Grant the missing ones again on the primary", own, its, primary->name);
-	advise(adviser, "grants on routines", sentence, NULL);
+	advise(adviser, "grants on routines", sentence, nullptr);
 }
 
 void node_advise(const struct adviser *adviser, struct context *ctx)
@@ -137,9 +137,10 @@ void node_advise(const struct adviser *adviser, struct context *ctx)
 	mount_advise(adviser, &ctx->config);
 	saved_advise(adviser, ctx);
 	if (any_file(HAPROXY, " /primary") && !any_file(HAPROXY, "srvtcpka"))
-		advise(adviser, "haproxy.cfg", "clients may hang after a failover. Add the srvtcpka lines of Systole's example", NULL);
+		advise(adviser, "haproxy.cfg", "clients may hang after a failover. Add the srvtcpka lines of Systole's example", nullptr);
 	if (any_file(ALERT_RULES, "systole_primary") && !any_file(ALERT_RULES, "AcknowledgedWritesLost"))
-		advise(adviser, "alert rules", "those in /etc/prometheus are of an earlier release. Load Systole's alerts.yml again", NULL);
+		advise(adviser, "alert rules", "those in /etc/prometheus are of an earlier release. Load Systole's alerts.yml again",
+		       nullptr);
 	if (!ctx->sql)
 		return;
 	format_advise(adviser, ctx);

@@ -1,6 +1,5 @@
 /* check_upgrade.h - the part of `systole check` that finds what an older cluster lacks, or has piled up. All of it is advice. */
-#ifndef SYSTOLE_CLI_CHECK_CHECK_UPGRADE_H
-#define SYSTOLE_CLI_CHECK_CHECK_UPGRADE_H
+#pragma once
 
 #include "cli/view/finding.h"
 #include "cli/view/overview.h"
@@ -16,5 +15,3 @@ struct adviser {
 void cluster_advise(const struct adviser *adviser, const struct overview *overview);
 /* Advises on this node's files, and on its server if ctx has a session. */
 void node_advise(const struct adviser *adviser, struct context *ctx);
-
-#endif

@@ -1,6 +1,5 @@
 /* answer.h - what a node's server has told this command, and what that means for the node. */
-#ifndef SYSTOLE_CLI_CIB_ANSWER_H
-#define SYSTOLE_CLI_CIB_ANSWER_H
+#pragma once
 
 #include <stdint.h>
 
@@ -39,5 +38,3 @@ enum sighting {
 	SIGHTING_NOT_REPLICATING,
 	SIGHTING_WRITABLE_REPLICA,
 };
-
-#endif

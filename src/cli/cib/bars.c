@@ -28,7 +28,7 @@ static long score_read(xmlXPathContext *xpath, xmlNode *from, const char *expres
 		return 0;
 	if (str_in_list("INFINITY +INFINITY", text))
 		return SCORE_INFINITY;
-	return str_equal(text, "-INFINITY") ? -SCORE_INFINITY : strtol(text, NULL, 10);
+	return str_equal(text, "-INFINITY") ? -SCORE_INFINITY : strtol(text, nullptr, 10);
 }
 
 static void bar_add(struct node_view *node, struct bar bar)
@@ -43,7 +43,7 @@ static bool pattern_matches(const char *pattern, const struct database *database
 	regex_t regex;
 	if (regcomp(&regex, pattern + inverted, REG_EXTENDED | REG_NOSUB))
 		return false;
-	bool matches = regexec(&regex, database->clone ? database->clone : database->name, 0, NULL, 0) == 0;
+	bool matches = regexec(&regex, database->clone ? database->clone : database->name, 0, nullptr, 0) == 0;
 	regfree(&regex);
 	return matches != inverted;
 }

@@ -1,9 +1,7 @@
 /* bars.h - why Pacemaker keeps the database off a node, or does not promote it there: bans, location rules and fail counts.
  * The constraints of Systole's own commands are left out, because those commands have their own messages. */
-#ifndef SYSTOLE_CLI_CIB_BARS_H
-#define SYSTOLE_CLI_CIB_BARS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cli/view/overview.h"
@@ -11,5 +9,3 @@
 /* Adds the bars that hold at the time `now_s` to each online node of a database. Read the nodes' attributes first.
  * Without `pcs`, a cure that needs a shell of Pacemaker is one of crmsh. */
 void bars_read(const struct overview *overview, struct database *database, uint64_t now_s, bool pcs);
-
-#endif

@@ -33,7 +33,7 @@ static void defaults_read(xmlXPathContext *xpath, xmlNode *defaults, void *data)
 {
 	const struct search *search = data;
 	if (element_manages(xpath, defaults, search->way) == TRI_NO)
-		setting_add(search->settings, search->way, NULL);
+		setting_add(search->settings, search->way, nullptr);
 }
 
 /* Reads one meta attribute, from the primitive outwards to the defaults. The innermost value counts, and the next one when that is
@@ -55,7 +55,7 @@ struct maintenance_settings management_read(xmlXPathContext *xpath, xmlNode *pri
 {
 	struct maintenance_settings settings = {0};
 	if (xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)"))
-		setting_add(&settings, MAINTENANCE_OF_CLUSTER, NULL);
+		setting_add(&settings, MAINTENANCE_OF_CLUSTER, nullptr);
 	meta_read(xpath, primitive, (struct search){MAINTENANCE_OF_RESOURCE, &settings});
 	meta_read(xpath, primitive, (struct search){MAINTENANCE_UNMANAGED, &settings});
 	return settings;

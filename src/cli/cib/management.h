@@ -1,6 +1,5 @@
 /* management.h - the settings that keep Pacemaker from managing a database on all nodes, as its scheduler reads them. Pure. */
-#ifndef SYSTOLE_CLI_CIB_MANAGEMENT_H
-#define SYSTOLE_CLI_CIB_MANAGEMENT_H
+#pragma once
 
 #include <libxml/xpath.h>
 #include <stddef.h>
@@ -25,5 +24,3 @@ struct maintenance_settings {
 /* Returns all settings that must be removed before Pacemaker manages a primitive again. */
 struct maintenance_settings management_read(xmlXPathContext *xpath, xmlNode *primitive);
 void maintenance_settings_clear(struct maintenance_settings *settings);
-
-#endif

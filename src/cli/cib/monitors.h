@@ -2,11 +2,9 @@
  * published stays as it is, whatever becomes of the server.
  *
  * The CIB's status cannot tell more: Pacemaker records a monitor only when its result changes, so one that is frozen looks healthy. */
-#ifndef SYSTOLE_CLI_CIB_MONITORS_H
-#define SYSTOLE_CLI_CIB_MONITORS_H
+#pragma once
 
 #include <libxml/xpath.h>
-#include <stdbool.h>
 
 #include "cli/cib/management.h"
 
@@ -18,5 +16,3 @@ struct monitor_gaps {
 };
 
 struct monitor_gaps monitor_gaps_read(xmlNode *primitive, const struct maintenance_settings *maintenance);
-
-#endif

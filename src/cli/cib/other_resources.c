@@ -44,7 +44,7 @@ static void resource_weigh(xmlXPathContext *xpath, xmlNode *primitive, void *dat
 		return;
 	uint64_t start_ms = timeout_ms(xpath, primitive, "start"), stop_ms = timeout_ms(xpath, primitive, "stop");
 	uint64_t limit_ms = start_ms < stop_ms ? stop_ms : start_ms;
-	slowest->others += slowest->name != NULL;
+	slowest->others += slowest->name != nullptr;
 	if (limit_ms <= slowest->limit_ms)
 		return;
 	xpath_variable_set(xpath, "id", id);
@@ -60,7 +60,7 @@ static void resource_weigh(xmlXPathContext *xpath, xmlNode *primitive, void *dat
 struct slow_resource slowest_resource(xmlDoc *cib, const char *database)
 {
 	struct slow_resource slowest = {0};
-	xmlXPathContext *xpath = cib ? xmlXPathNewContext(cib) : NULL;
+	xmlXPathContext *xpath = cib ? xmlXPathNewContext(cib) : nullptr;
 	if (!xpath)
 		return slowest;
 	xpath_variable_set(xpath, "db", database);

@@ -1,10 +1,8 @@
 /* other_resources.h - what the cluster's other resources mean for a failover. Pacemaker plans nothing new while it starts or stops any of
  * them, on whichever node. Pure. */
-#ifndef SYSTOLE_CLI_CIB_OTHER_RESOURCES_H
-#define SYSTOLE_CLI_CIB_OTHER_RESOURCES_H
+#pragma once
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct slow_resource {
@@ -18,5 +16,3 @@ struct slow_resource {
 /* Returns the resource that may hold up a failover for longest. Addresses and fencing devices do not count, because a failover needs them.
  * Neither does what Pacemaker does not manage, or keeps stopped. The caller frees the name. */
 struct slow_resource slowest_resource(xmlDoc *cib, const char *database);
-
-#endif

@@ -29,7 +29,7 @@ static int values_compare(const char *have, const char *wanted, bool as_numbers)
 {
 	if (!as_numbers)
 		return strcasecmp(have, wanted);
-	double left = strtod(have, NULL), right = strtod(wanted, NULL);
+	double left = strtod(have, nullptr), right = strtod(wanted, nullptr);
 	return (left > right) - (left < right);
 }
 
@@ -44,7 +44,7 @@ static enum tri expression_holds(xmlXPathContext *xpath, xmlNode *expression)
 	if (!operation || unknown_builtin || xpath_is(xpath, expression, "@type='version' or @value-source!='literal'"))
 		return TRI_UNKNOWN;
 	if (str_in_list("defined not_defined", operation))
-		return tri_of(str_equal(operation, "defined") == (have != NULL));
+		return tri_of(str_equal(operation, "defined") == (have != nullptr));
 	if (!have || !wanted)
 		return tri_of(str_equal(operation, "ne"));
 	bool as_numbers = type ? !str_equal(type, "string") : !str_in_list("eq ne", operation);

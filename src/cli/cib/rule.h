@@ -1,6 +1,5 @@
 /* rule.h - evaluates a rule of the CIB for a node, as Pacemaker's scheduler does. */
-#ifndef SYSTOLE_CLI_CIB_RULE_H
-#define SYSTOLE_CLI_CIB_RULE_H
+#pragma once
 
 #include <libxml/xpath.h>
 #include <stdint.h>
@@ -10,5 +9,3 @@
 /* Tells whether an element `rule` holds at the time `now_s` for the node in the XPath variable $node. It is UNKNOWN if that depends on what
  * is not evaluated here: recurring dates, durations, versions, and values that come from a resource's parameters. */
 enum tri rule_holds(xmlXPathContext *xpath, xmlNode *rule, uint64_t now_s);
-
-#endif

@@ -1,9 +1,6 @@
 /* state.h - the released words of the node attribute db-state, as an enum. The command decides by the enum, and only prints the word.
  * The table of the words is in query/gather.c. */
-#ifndef SYSTOLE_CLI_CIB_STATE_H
-#define SYSTOLE_CLI_CIB_STATE_H
-
-#include <stdbool.h>
+#pragma once
 
 enum node_state {
 	NODE_NO_WORD = 0,  /* the node runs no instance, or no monitor has reported yet */
@@ -59,5 +56,3 @@ static inline bool state_is_plain(enum node_state state)
 {
 	return state == NODE_PRIMARY || state == NODE_WITNESS || state_is_healthy_replica(state);
 }
-
-#endif

@@ -9,8 +9,8 @@ char *xpath_text(xmlXPathContext *xpath, xmlNode *from, const char *expression)
 {
 	xmlXPathSetContextNode(from, xpath);
 	xmlXPathObject *found = xmlXPathEvalExpression(BAD_CAST expression, xpath);
-	xmlChar *text = found ? xmlXPathCastToString(found) : NULL;
-	char *copy = text && *text ? str_dup((const char *)text) : NULL;
+	xmlChar *text = found ? xmlXPathCastToString(found) : nullptr;
+	char *copy = text && *text ? str_dup((const char *)text) : nullptr;
 	xmlFree(text);
 	xmlXPathFreeObject(found);
 	return copy;

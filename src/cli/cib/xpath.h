@@ -1,9 +1,7 @@
 /* xpath.h - XPath queries on the CIB, relative to one of its elements. */
-#ifndef SYSTOLE_CLI_CIB_XPATH_H
-#define SYSTOLE_CLI_CIB_XPATH_H
+#pragma once
 
 #include <libxml/xpath.h>
-#include <stdbool.h>
 
 #include "core/address/address_agents.h"
 #include "io/cluster_hazards.h"
@@ -28,5 +26,3 @@ void xpath_each(xmlXPathContext *xpath, xmlNode *from, const char *expression, v
 /* At a primitive: the value of a meta attribute that it has, or inherits from its clone, or else from the defaults. */
 #define META_VALUE(name) \
 	"string((ancestor-or-self::* | /cib/configuration/rsc_defaults)/meta_attributes[not(rule)]/nvpair[@name='" name "']/@value)"
-
-#endif

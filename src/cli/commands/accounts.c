@@ -17,7 +17,7 @@ static int accounts_repair(const struct job_step *step)
 	_cleanup_(server_facts_clear) struct server_facts server = {0};
 	struct job *job = step->job;
 	struct context *ctx = &job->ctx;
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	ctx->answer_ms = WAIT_ANSWER_MS;
 	ctx->deadline_ms = clock_now_ms() + WAIT_SOON_MS;
 	if (context_connect(ctx, ctx->deadline_ms, &job->err) != SQL_OK)
@@ -56,6 +56,6 @@ int accounts_command(struct job *job)
 	if (accounts->site.user)
 		printf("  %s@%%\n", accounts->site.user);
 	job_leaves(job, "Some accounts may be repaired. " JOB_AGAIN);
-	job_add(job, accounts_repair, NULL, NULL, "Create missing accounts, set passwords and grants, and revoke nothing");
+	job_add(job, accounts_repair, nullptr, nullptr, "Create missing accounts, set passwords and grants, and revoke nothing");
 	return job_run(job) ? -1 : job_say("Done. The replicas notice it within half a minute.");
 }

@@ -104,8 +104,8 @@ static int output_end(struct output *output, int rc, struct error *err)
 /* Prints to stderr how many fewer transactions the backup has than the primary had when it began. primary may be NULL. */
 static void age_print(const struct node_view *primary, const char *position)
 {
-	const struct gtid_set *then = primary ? primary->published.position : NULL;
-	_cleanup_gtid_ struct gtid_set *taken = then ? gtid_set_parse(gtid_set_flavour(then), position) : NULL;
+	const struct gtid_set *then = primary ? primary->published.position : nullptr;
+	_cleanup_gtid_ struct gtid_set *taken = then ? gtid_set_parse(gtid_set_flavour(then), position) : nullptr;
 	if (!taken)
 		fputs("No primary has answered: newer data may exist.\n", stderr);
 	else if (gtid_set_count(taken) >= gtid_set_count(then))
@@ -122,7 +122,7 @@ bool nodes_read_compressed(const struct database *database)
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		if (!node->version && node->published.role != ROLE_UNKNOWN)
 			return false;
-		able += node->version != NULL;
+		able += node->version != nullptr;
 	}
 	if (able >= database->instances)
 		return true;
@@ -136,13 +136,13 @@ uint64_t donor_number(struct job *job, enum statement statement, const char *col
 	const struct node_view *node = backup_source_choose(job->database, local_node_name());
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct context *ctx = &job->ctx;
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error ignored;
 	ctx->deadline_ms = clock_now_ms() + WAIT_SOON_MS;
 	if (node && context_connect(ctx, clock_now_ms() + WAIT_ANSWER_MS, &ignored) == SQL_OK &&
 	    (node_is_here(node->name) ||
 	     context_connect_peer(ctx, &node->published, clock_now_ms() + WAIT_ANSWER_MS, &sql, &ignored) == SQL_OK))
-		(void)context_query(ctx, sql ? sql : ctx->sql, statement, &rows, &ignored, NULL);
+		(void)context_query(ctx, sql ? sql : ctx->sql, statement, &rows, &ignored, nullptr);
 	sql_close(sql);
 	context_disconnect(ctx);
 	return number_or(sql_value(&rows, 0, column), 0);
@@ -163,7 +163,7 @@ static int local_write(struct job *job, const char *file, struct backup_order or
 static int remote_write(struct job *job, const char *path, struct backup_order order, struct backup *about, char **position)
 {
 	struct rclone_stream stream;
-	_cleanup_free_ char *advice = NULL, *variables = rclone_stream_variables(path, order.bytes, order.place, &advice, &job->err);
+	_cleanup_free_ char *advice = nullptr, *variables = rclone_stream_variables(path, order.bytes, order.place, &advice, &job->err);
 	const struct rclone call = {.words = {"rcat", path}, .bytes = order.bytes, .variables = variables};
 	if (!variables || rclone_stream_open(&stream, call, true, &job->err))
 		return -1;
@@ -199,7 +199,7 @@ int backup_take(struct job *job, const char *file, const char *scratch, bool com
 	struct backup about = {.identity = node->published.data_identity.database, .compressed = compressed};
 	snprintf(about.database, sizeof(about.database), "%s", job->database->name);
 	snprintf(about.node, sizeof(about.node), "%s", node->name);
-	str_set(position, NULL);
+	str_set(position, nullptr);
 	progress_begin(&progress, &job->ctx, order.bytes);
 	int rc = (scratch && path_is_remote(file) ? remote_write : local_write)(job, file, order, &about, position);
 	progress_end(&progress);

@@ -1,6 +1,5 @@
 /* backup.h - writes a backup of a database to a file. */
-#ifndef SYSTOLE_CLI_COMMANDS_BACKUP_H
-#define SYSTOLE_CLI_COMMANDS_BACKUP_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -12,5 +11,3 @@ int backup_take(struct job *job, const char *file, const char *scratch, bool com
 bool nodes_read_compressed(const struct database *database);
 /* Asks the best donor's server for a number, after job_context(). Returns 0 without an answer. */
 uint64_t donor_number(struct job *job, enum statement statement, const char *column);
-
-#endif

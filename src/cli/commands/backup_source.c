@@ -27,7 +27,7 @@ static int donor_rank(const struct database *database, const struct node_view *n
 
 const struct node_view *backup_source_choose(const struct database *database, const char *here)
 {
-	const struct node_view *best = NULL;
+	const struct node_view *best = nullptr;
 	for (size_t i = 0; i < database->count; i++)
 		if (donor_rank(database, &database->nodes[i], here) > (best ? donor_rank(database, best, here) : 0))
 			best = &database->nodes[i];

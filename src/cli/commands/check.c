@@ -91,20 +91,20 @@ static void troubles_report(struct check_report *report, const struct database *
 
 static char *file_take(const char *path, struct overview *overview, struct error *err)
 {
-	char *cib = NULL;
+	char *cib = nullptr;
 	if (file_read(path, CIB_MAX, &cib, err))
-		return NULL;
+		return nullptr;
 	if (!cib)
 		error_set(err, OCF_ERR_ARGS, "%s is not there", path);
 	else if (overview_read(cib, overview, err))
-		str_set(&cib, NULL);
+		str_set(&cib, nullptr);
 	return cib;
 }
 
 /* Returns the CIB, to be freed, or NULL, and fills the overview. If Pacemaker is silent, it reports that and reads the stored file. */
 static char *cib_take(struct check_report *report, struct overview *overview, struct error *err)
 {
-	if (overview_gather(NULL, overview, err) == 0)
+	if (overview_gather(nullptr, overview, err) == 0)
 		return str_dup(overview->cib);
 	unseen_report(report, "what the other nodes say", err->sentence);
 	return file_take(STORED_CIB, overview, err);
@@ -135,7 +135,7 @@ static void identity_print(const struct check_report *report, const struct datab
 
 static void databases_check(struct check_report *report, const struct overview *chosen)
 {
-	char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_credentials=" CREDENTIALS, NULL};
+	char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_credentials=" CREDENTIALS, nullptr};
 	for (size_t i = 0; i < chosen->count; i++) {
 		check_step_begin();
 		if (chosen->cib)
@@ -180,9 +180,9 @@ static void forecast_print(const struct check_report *report, const struct overv
 
 static int local_check(const struct request *request, struct overview *overview)
 {
-	struct check_report report = {.table = request->json ? findings_table_new() : NULL, .fenced_ms = PHASE_UNKNOWN};
+	struct check_report report = {.table = request->json ? findings_table_new() : nullptr, .fenced_ms = PHASE_UNKNOWN};
 	struct error err = {0};
-	_cleanup_free_ char *corosync = NULL, *holder = request->file ? NULL : lock_holder();
+	_cleanup_free_ char *corosync = nullptr, *holder = request->file ? nullptr : lock_holder();
 	check_step_begin();
 	_cleanup_free_ char *cib = request->file ? file_take(request->file, overview, &err) : cib_take(&report, overview, &err);
 	const struct overview chosen = databases_select(request, overview);

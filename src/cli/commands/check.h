@@ -1,9 +1,6 @@
 /* check.h - whether the cluster's configuration, this node, and its ways to the others are as a database needs them. Changes nothing. */
-#ifndef SYSTOLE_CLI_COMMANDS_CHECK_H
-#define SYSTOLE_CLI_COMMANDS_CHECK_H
+#pragma once
 
 #include "cli/job/request.h"
 
 int check_command(const struct request *request);
-
-#endif

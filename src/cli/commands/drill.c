@@ -36,7 +36,7 @@ static int probe_prepare(struct job *job, struct probe *probe, const struct node
 	if (job_context(job, true) || cluster_clone(job->database->name, &clone, clock_now_ms() + ANSWER_MS, &job->err))
 		return -1;
 	job->ctx.answer_ms = ANSWER_MS;
-	probe->address = str_empty(clone.led) ? NULL : str_ndup(clone.led, strcspn(clone.led, " "));
+	probe->address = str_empty(clone.led) ? nullptr : str_ndup(clone.led, strcspn(clone.led, " "));
 	cluster_clone_clear(&clone);
 	sql_close(server_open(&job->ctx, primary));
 	return job->ctx.dialect ? 0 : job_fail(job, "the server of %s does not answer", primary->name);
@@ -48,7 +48,7 @@ static struct sql *monitor_call(struct job *job, const struct node_view *primary
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct sql *sql = server_open(&job->ctx, primary);
 	if (sql)
-		(void)context_query(&job->ctx, sql, STATEMENT_LOCK_TAKE, &rows, &(struct error){0}, "name", DRILL_LOCK, NULL);
+		(void)context_query(&job->ctx, sql, STATEMENT_LOCK_TAKE, &rows, &(struct error){0}, "name", DRILL_LOCK, nullptr);
 	return sql;
 }
 
@@ -76,8 +76,8 @@ static int failover_wait(struct job *job, struct probe *probe, const struct node
 static void phases_print(struct job *job)
 {
 	for (struct wait wait = {.limit_ms = HISTORY_MS}; wait_more(&wait);) {
-		const struct node_view *primary = job_refresh(job) ? database_primary(job->database) : NULL;
-		_cleanup_free_ char *text = primary ? history_pause(job->database, primary->name) : NULL;
+		const struct node_view *primary = job_refresh(job) ? database_primary(job->database) : nullptr;
+		_cleanup_free_ char *text = primary ? history_pause(job->database, primary->name) : nullptr;
 		if (text) {
 			job_say("As the new primary %s saw it: %s", primary->name, text);
 			return;
@@ -110,7 +110,7 @@ static int failover_measure(const struct job_step *step)
 	size_t lost = 0;
 	if (job_refuse(job, why_not_drill(&job->overview, job->database)))
 		return -1;
-	signals_set(SIGNALS_CANCEL, NULL);
+	signals_set(SIGNALS_CANCEL, nullptr);
 	probe->database = job->database;
 	probe->drill = str_printf("%llu", (unsigned long long)clock_wall_s());
 	const struct peer_facts virtual_ip = {.address = probe->address, .port = primary->published.port};
@@ -125,21 +125,20 @@ static int failover_measure(const struct job_step *step)
 			waiter_print(probe);
 		phases_print(job);
 	}
-	(void)drill_ask(&job->ctx, NULL, 0, false, &(struct error){0}); /* only now, because the history reads the request */
+	(void)drill_ask(&job->ctx, nullptr, 0, false, &(struct error){0}); /* only now, because the history reads the request */
 	if (lost)
 		return job_fail(job, "LOST: the new primary lacks %zu of %zu acknowledged probes: systole check", lost, probe->count);
 	return failed ? -1 : job_say("All %zu acknowledged probes are on the new primary.", probe->count);
 }
 
-static char *why_not_recovered(const struct job *job, const struct node_view *node)
+static char *why_not_recovered(const struct job *job, const struct node_view *)
 {
-	(void)node;
 	return why_not_drill(&job->overview, job->database);
 }
 
 static int recovery_wait(const struct job_step *step)
 {
-	return job_wait(step->job, NULL, why_not_recovered, RECOVERY_MS);
+	return job_wait(step->job, nullptr, why_not_recovered, RECOVERY_MS);
 }
 
 int drill_command(struct job *job)
@@ -167,7 +166,7 @@ int drill_command(struct job *job)
 		"over. A probe writes to the table systole.drill through %s.",
 		primary->name, more, probe.address ? probe.address : "the nodes' own addresses");
 	job_leaves(job, "Nothing more is killed, and the cluster recovers by itself.");
-	job_add(job, failover_measure, &probe, NULL, "Kill the server, and measure the failover");
-	job_add(job, recovery_wait, NULL, NULL, "Wait until %s is back and in sync", primary->name);
+	job_add(job, failover_measure, &probe, nullptr, "Kill the server, and measure the failover");
+	job_add(job, recovery_wait, nullptr, nullptr, "Wait until %s is back and in sync", primary->name);
 	return job_run(job) ? -1 : job_say("Done: the cluster has fully recovered.");
 }

@@ -109,12 +109,12 @@ char *explain_facts(const struct decision *decision, const struct facts *facts)
 /* Cuts a line at its last " | ", and returns the part after it. Returns NULL if there is no such separator. */
 static char *last_part_cut(char *line)
 {
-	char *bar = NULL;
+	char *bar = nullptr;
 	for (char *next = strstr(line, " | "); next; next = strstr(next + 1, " | "))
 		bar = next;
 	if (bar)
 		*bar = '\0';
-	return bar ? bar + strlen(" | ") : NULL;
+	return bar ? bar + strlen(" | ") : nullptr;
 }
 
 /* Splits a trace line or a golden case into the decision and its facts. In a trace line they are the last two parts. In a golden case
@@ -135,14 +135,14 @@ static void text_split(const char *text, char **ret_decision, char **ret_facts)
 
 char *explain_text(const char *text, struct error *err)
 {
-	_cleanup_free_ char *head = NULL, *line = NULL;
+	_cleanup_free_ char *head = nullptr, *line = nullptr;
 	struct decision decision;
 	struct facts facts;
-	char *explanation = NULL;
+	char *explanation = nullptr;
 	text_split(text, &head, &line);
 	if (decision_parse(head ? head : "", &decision, err)) {
 		error_wrap(err, "not a trace line");
-		return NULL;
+		return nullptr;
 	}
 	if (!decision.decide)
 		error_set(err, OCF_ERR_ARGS, "there is no decision \"%.60s\"", decision.name);

@@ -1,6 +1,5 @@
 /* explain_words.h - explains a decision of the resource agent, for `systole explain`. Pure. */
-#ifndef SYSTOLE_CLI_COMMANDS_EXPLAIN_WORDS_H
-#define SYSTOLE_CLI_COMMANDS_EXPLAIN_WORDS_H
+#pragma once
 
 #include "base/error.h"
 #include "core/action/decision.h"
@@ -12,5 +11,3 @@ char *explain_text(const char *text, struct error *err);
 /* Returns a text with the verdict of a decision, its reason, and the facts that decided it. It finds those by deciding again without
  * each fact. The caller frees. */
 char *explain_facts(const struct decision *decision, const struct facts *facts);
-
-#endif

@@ -54,7 +54,7 @@ static void loss_print(const struct database *database, const char *name)
 	const struct node_view *lost = database_node(database, name);
 	job_say("Its unreplicated writes would be LOST, although clients saw them committed. The other nodes continue from:");
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		_cleanup_free_ char *position = node->published.position ? gtid_set_format(node->published.position) : NULL;
+		_cleanup_free_ char *position = node->published.position ? gtid_set_format(node->published.position) : nullptr;
 		if (node != lost && node->online && !node_is_witness(node))
 			printf("  %s: %s\n", node->name, str_empty(position) ? "not known" : position);
 	}
@@ -109,7 +109,7 @@ static int record_replace(const struct job_step *step)
 static char *why_not_elected(const struct job *job, const struct node_view *node)
 {
 	if (database_primary(job->database))
-		return NULL;
+		return nullptr;
 	node = node_lacking_record(job->database, job->step->data);
 	return node ? str_printf("%s has not seen the change yet. An older agent sees it when the resource is restarted there", node->name)
 		    : str_dup("there is no primary yet: systole why");
@@ -117,8 +117,8 @@ static char *why_not_elected(const struct job *job, const struct node_view *node
 
 static int election_wait(const struct job_step *step)
 {
-	step->job->failure = NULL;
-	return job_wait(step->job, NULL, why_not_elected, ELECTION_MS);
+	step->job->failure = nullptr;
+	return job_wait(step->job, nullptr, why_not_elected, ELECTION_MS);
 }
 
 int give_up_command(struct job *job)
@@ -136,8 +136,8 @@ int give_up_command(struct job *job)
 		since_print(job, &record);
 	loss_print(job->database, name);
 	job_leaves(job, "`systole` shows whether the nodes still wait for %s.", name);
-	job_add(job, record_replace, &record, NULL, "Give up the unreplicated writes of %s", name);
+	job_add(job, record_replace, &record, nullptr, "Give up the unreplicated writes of %s", name);
 	job_leaves(job, "The writes are given up, and the other nodes elect a primary by themselves.");
-	job_add(job, election_wait, &record, NULL, "Wait until the other nodes have elected a primary");
+	job_add(job, election_wait, &record, nullptr, "Wait until the other nodes have elected a primary");
 	return job_run(job) ? -1 : job_say("%s is the primary now.", database_primary(job->database)->name);
 }

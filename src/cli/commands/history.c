@@ -34,7 +34,7 @@ static int changes_read(const struct database *database, struct history *ret)
 	if (context_read_credentials(&ctx, &err) == 0)
 		for (size_t i = 0; rc && i <= database->count; i++) {
 			const struct node_view *node = i ? &database->nodes[i - 1] : primary;
-			struct sql *sql = node && (node != primary || !i) ? server_open(&ctx, node) : NULL;
+			struct sql *sql = node && (node != primary || !i) ? server_open(&ctx, node) : nullptr;
 			rc = sql ? history_read(&ctx, sql, ret, &err) : -1;
 			sql_close(sql);
 		}
@@ -48,8 +48,8 @@ static int changes_read(const struct database *database, struct history *ret)
 char *history_pause(const struct database *database, const char *to)
 {
 	_cleanup_(history_clear) struct history changes = {0};
-	const struct change *last = changes_read(database, &changes) == 0 && changes.count ? &changes.items[changes.count - 1] : NULL;
-	return last && str_equal(last->to, to) ? change_pause_text(last) : NULL;
+	const struct change *last = changes_read(database, &changes) == 0 && changes.count ? &changes.items[changes.count - 1] : nullptr;
+	return last && str_equal(last->to, to) ? change_pause_text(last) : nullptr;
 }
 
 static void cell(struct libscols_line *line, size_t *column, char *text)
@@ -60,7 +60,7 @@ static void cell(struct libscols_line *line, size_t *column, char *text)
 
 static char *number_text(uint64_t value)
 {
-	return value == PHASE_UNKNOWN ? NULL : str_printf("%llu", (unsigned long long)value);
+	return value == PHASE_UNKNOWN ? nullptr : str_printf("%llu", (unsigned long long)value);
 }
 
 /* Returns a time in UTC, as the JSON has it, or in the compact form of the names of saved directories. The caller frees. */
@@ -78,20 +78,20 @@ static char *utc_text(int64_t at, bool compact)
 static char *saved_names(const struct database *database, const struct history *changes, size_t which, const char *before)
 {
 	const struct change *change = &changes->items[which];
-	const struct node_view *node = change->from ? database_node(database, change->from) : NULL;
+	const struct node_view *node = change->from ? database_node(database, change->from) : nullptr;
 	size_t next = which + 1;
 	while (next < changes->count && !str_equal(changes->items[next].from, change->from))
 		next++;
 	_cleanup_free_ char *from = utc_text(change->at, true),
-			    *until = next < changes->count ? utc_text(changes->items[next].at, true) : NULL,
-			    *stamps = node ? stamps_between(node->saved_at, from, until) : NULL;
+			    *until = next < changes->count ? utc_text(changes->items[next].at, true) : nullptr,
+			    *stamps = node ? stamps_between(node->saved_at, from, until) : nullptr;
 	struct strbuf out = {0};
 	for (const char *at = stamps; at && *at; at += strspn(at, " ")) {
 		size_t length = strcspn(at, " ");
 		strbuf_addf(&out, "%sset-aside-%.*s", before, (int)length, at);
 		at += length;
 	}
-	return out.length ? strbuf_take(&out) : NULL;
+	return out.length ? strbuf_take(&out) : nullptr;
 }
 
 static struct libscols_table *json_table(void)
@@ -102,7 +102,7 @@ static struct libscols_table *json_table(void)
 		abort();
 	scols_table_enable_json(table, 1);
 	scols_table_set_name(table, "changes");
-	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++)
+	for (size_t i = 0; i < countof(texts); i++)
 		scols_table_new_column(table, texts[i], 0, 0);
 	for (size_t i = 0; i <= PHASE_COUNT; i++) {
 		_cleanup_free_ char *name = str_printf("%s_ms", i ? phase_name(i - 1) : "pause");
@@ -116,17 +116,17 @@ static struct libscols_table *json_table(void)
 static void json_add(struct libscols_table *table, const struct database *database, const struct history *changes, size_t which)
 {
 	const struct change *change = &changes->items[which];
-	struct libscols_line *line = scols_table_new_line(table, NULL);
+	struct libscols_line *line = scols_table_new_line(table, nullptr);
 	const char *const texts[] = {change->from, change->to, change->cause, change->by};
 	size_t column = 0;
 	if (!line)
 		abort();
 	cell(line, &column, str_dup(database->name));
 	cell(line, &column, utc_text(change->at, false));
-	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++)
+	for (size_t i = 0; i < countof(texts); i++)
 		cell(line, &column, str_dup(texts[i]));
 	_cleanup_free_ char *saved = saved_names(database, changes, which, " ");
-	cell(line, &column, saved ? str_dup(saved + 1) : NULL);
+	cell(line, &column, saved ? str_dup(saved + 1) : nullptr);
 	cell(line, &column, number_text(change_pause(change)));
 	for (size_t i = 0; i < PHASE_COUNT; i++)
 		cell(line, &column, number_text(change->took_ms[i]));
@@ -153,11 +153,11 @@ static void changes_print(const struct database *database, const struct history 
 	scols_table_new_column(table, "PRIMARY", 0, 0);
 	scols_table_new_column(table, "NO WRITES", 0, SCOLS_FL_RIGHT);
 	struct libscols_column *why = scols_table_new_column(table, "WHY", 0, SCOLS_FL_WRAP);
-	scols_column_set_wrapfunc(why, scols_wrapnl_chunksize, scols_wrapnl_nextchunk, NULL);
+	scols_column_set_wrapfunc(why, scols_wrapnl_chunksize, scols_wrapnl_nextchunk, nullptr);
 	scols_column_set_safechars(why, "\n");
 	for (size_t i = 0; i < changes->count; i++) {
 		const struct change *change = &changes->items[i];
-		struct libscols_line *line = scols_table_new_line(table, NULL);
+		struct libscols_line *line = scols_table_new_line(table, nullptr);
 		uint64_t pause = change_pause(change);
 		size_t column = 0;
 		if (!line)
@@ -185,10 +185,10 @@ static void lost_writes_print(const struct node_view *node)
 /* Prints two tables as the members of one JSON object. The library can only print an object for each. */
 static void json_print(struct libscols_table *first, struct libscols_table *second)
 {
-	_cleanup_free_ char *one = NULL, *other = NULL;
+	_cleanup_free_ char *one = nullptr, *other = nullptr;
 	if (scols_print_table_to_string(first, &one) || scols_print_table_to_string(second, &other))
 		abort();
-	const char *end = one ? strrchr(one, ']') : NULL, *begin = other ? strchr(other, '{') : NULL;
+	const char *end = one ? strrchr(one, ']') : nullptr, *begin = other ? strchr(other, '{') : nullptr;
 	/* Older versions of the library print nothing for a table without lines. */
 	if (end)
 		printf("%.*s],", (int)(end - one), one);
@@ -202,8 +202,8 @@ static void json_print(struct libscols_table *first, struct libscols_table *seco
 
 int history_command(const struct request *request, struct overview *overview)
 {
-	struct libscols_table *json = request->json ? json_table() : NULL;
-	struct libscols_table *rebuilds = request->json ? history_rebuilds_table() : NULL;
+	struct libscols_table *json = request->json ? json_table() : nullptr;
+	struct libscols_table *rebuilds = request->json ? history_rebuilds_table() : nullptr;
 	int rc = 0;
 	for (size_t i = 0; i < overview->count; i++) {
 		const struct database *database = &overview->databases[i];

@@ -1,6 +1,5 @@
 /* history.h - the changes of the primary, from whichever server answers. */
-#ifndef SYSTOLE_CLI_COMMANDS_HISTORY_H
-#define SYSTOLE_CLI_COMMANDS_HISTORY_H
+#pragma once
 
 #include "cli/job/request.h"
 #include "cli/view/overview.h"
@@ -8,5 +7,3 @@
 int history_command(const struct request *request, struct overview *overview);
 /* Returns a sentence, to be freed, on the last change of primary's write downtime. NULL: unknown, or the change was not to `to`. */
 char *history_pause(const struct database *database, const char *to);
-
-#endif

@@ -66,30 +66,30 @@ static const struct {
 	const char *heading, *key;
 	int flags;
 } columns[] = {
-    [COLUMN_DATABASE] = {NULL, "database", 0},
+    [COLUMN_DATABASE] = {nullptr, "database", 0},
     [COLUMN_NODE] = {"NODE", "node", 0},
     [COLUMN_ROLE] = {"ROLE", "role", 0},
     [COLUMN_STATE] = {"STATE", "state", 0},
     [COLUMN_BEHIND] = {"BEHIND", "behind", SCOLS_FL_RIGHT},
     [COLUMN_SINCE] = {"SINCE", "since", SCOLS_FL_RIGHT},
     [COLUMN_PROMOTION] = {"MAY BE PROMOTED", "may_be_promoted", SCOLS_FL_WRAP},
-    [COLUMN_TROUBLE] = {NULL, "trouble", 0},
-    [COLUMN_REASON] = {NULL, "reason", 0},
-    [COLUMN_VERSION] = {NULL, "version", 0},
-    [COLUMN_SITE] = {NULL, "site", 0},
-    [COLUMN_SITE_STATE] = {NULL, "site_state", 0},
-    [COLUMN_SITE_BEHIND] = {NULL, "site_behind", 0},
-    [COLUMN_KEPT] = {NULL, "kept_data", 0},
-    [COLUMN_KEPT_BYTES] = {NULL, "kept_bytes", 0},
-    [COLUMN_PRIMARY_DOUBT] = {NULL, "primary_doubt", 0},
-    [COLUMN_EVIDENCE] = {NULL, "evidence", 0},
-    [COLUMN_EQUAL_AT] = {NULL, "equal_at", 0},
-    [COLUMN_DIFFERS_IN] = {NULL, "differs_in", 0},
-    [COLUMN_LEFT_OUT] = {NULL, "left_out", 0},
-    [COLUMN_TABLES_LEFT_OUT] = {NULL, "tables_left_out", 0},
-    [COLUMN_PAGES] = {NULL, "pages", 0},
-    [COLUMN_PAGES_CHECKED_AT] = {NULL, "pages_checked_at", 0},
-    [COLUMN_FILES_LEFT_OUT] = {NULL, "files_left_out", 0},
+    [COLUMN_TROUBLE] = {nullptr, "trouble", 0},
+    [COLUMN_REASON] = {nullptr, "reason", 0},
+    [COLUMN_VERSION] = {nullptr, "version", 0},
+    [COLUMN_SITE] = {nullptr, "site", 0},
+    [COLUMN_SITE_STATE] = {nullptr, "site_state", 0},
+    [COLUMN_SITE_BEHIND] = {nullptr, "site_behind", 0},
+    [COLUMN_KEPT] = {nullptr, "kept_data", 0},
+    [COLUMN_KEPT_BYTES] = {nullptr, "kept_bytes", 0},
+    [COLUMN_PRIMARY_DOUBT] = {nullptr, "primary_doubt", 0},
+    [COLUMN_EVIDENCE] = {nullptr, "evidence", 0},
+    [COLUMN_EQUAL_AT] = {nullptr, "equal_at", 0},
+    [COLUMN_DIFFERS_IN] = {nullptr, "differs_in", 0},
+    [COLUMN_LEFT_OUT] = {nullptr, "left_out", 0},
+    [COLUMN_TABLES_LEFT_OUT] = {nullptr, "tables_left_out", 0},
+    [COLUMN_PAGES] = {nullptr, "pages", 0},
+    [COLUMN_PAGES_CHECKED_AT] = {nullptr, "pages_checked_at", 0},
+    [COLUMN_FILES_LEFT_OUT] = {nullptr, "files_left_out", 0},
 };
 
 static struct libscols_table *table_new(bool json)
@@ -119,14 +119,14 @@ static char *behind_text(const struct database *database, const struct node_view
 static char *site_behind_text(const struct database *database)
 {
 	uint64_t lag = site_lag(database);
-	return !database->site.address ? NULL : lag == UINT64_MAX ? str_dup("?") : str_printf("%llu", (unsigned long long)lag);
+	return !database->site.address ? nullptr : lag == UINT64_MAX ? str_dup("?") : str_printf("%llu", (unsigned long long)lag);
 }
 
 /* Returns "ok" for a healthy standby site, what is wrong with any other standby site, or NULL. The caller frees. */
 static char *site_state_text(const struct overview *overview, const struct database *database)
 {
 	if (!database_is_standby(database))
-		return NULL;
+		return nullptr;
 	char *why = why_not_standby_healthy(overview, database);
 	return why ? why : str_dup("ok");
 }
@@ -134,7 +134,7 @@ static char *site_state_text(const struct overview *overview, const struct datab
 /* Returns a number as text, or NULL if it is not known. The caller frees. */
 static char *number_text(bool is_known, uint64_t number)
 {
-	return is_known ? str_printf("%llu", (unsigned long long)number) : NULL;
+	return is_known ? str_printf("%llu", (unsigned long long)number) : nullptr;
 }
 
 static void row_add(struct libscols_table *table, bool json, const struct overview *overview, const struct database *database,
@@ -180,10 +180,10 @@ static void row_add(struct libscols_table *table, bool json, const struct overvi
 				    equality.table,
 				    equality.left_out,
 				    tables_left_out,
-				    equality.is_known ? pages_state_word(equality.pages.state) : NULL,
+				    equality.is_known ? pages_state_word(equality.pages.state) : nullptr,
 				    checked_at,
 				    files_left_out};
-	struct libscols_line *line = scols_table_new_line(table, NULL);
+	struct libscols_line *line = scols_table_new_line(table, nullptr);
 	for (size_t i = 0, at = 0; line && i < COLUMN_COUNT; i++)
 		if (json || columns[i].heading)
 			scols_line_set_data(line, at++, data[i] ? data[i] : "");
@@ -209,7 +209,7 @@ static void notes_print(const struct database *database, const struct node_view 
 static void kept_print(const struct database *database, const struct node_view *only)
 {
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		_cleanup_(kept_list_clear) struct kept_list list = evidence_kept(!only || only == node ? node->kept : NULL);
+		_cleanup_(kept_list_clear) struct kept_list list = evidence_kept(!only || only == node ? node->kept : nullptr);
 		for (size_t i = 0; i < list.count; i++) {
 			_cleanup_free_ char *message = kept_message(node, &list.items[i]),
 					    *text = str_printf("%s: %s", node->name, message),
@@ -256,8 +256,8 @@ static void configuration_show(const struct overview *overview, const char *befo
 	_cleanup_free_ char *holder = lock_holder();
 	if (holder)
 		printf("%s%s.\n", before, holder);
-	_cleanup_free_ char *corosync = NULL;
-	(void)file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, NULL);
+	_cleanup_free_ char *corosync = nullptr;
+	(void)file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, nullptr);
 	const struct rules_texts texts = {
 	    .command_runs = holder, .corosync = corosync, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
 	(void)rules_check(&texts, overview, urgent_finding_print, &before);
@@ -268,7 +268,7 @@ static void candidate_print(const struct node_view *node)
 {
 	_cleanup_free_ char *cold = warmth_message(node->name, node->warmth),
 			    *hang = str_empty(node->untracked)
-					? NULL
+					? nullptr
 					: str_printf("Clients may hang after a failover to %s: %s.", node->name, node->untracked);
 	if (cold)
 		line_print(cold);
@@ -297,7 +297,7 @@ static void summary_print(const struct overview *overview, const struct database
 		if (hook)
 			line_print(hook);
 	}
-	_cleanup_free_ char *site = current ? other_site_text(database) : NULL;
+	_cleanup_free_ char *site = current ? other_site_text(database) : nullptr;
 	if (site)
 		line_print(site);
 	_cleanup_free_ char *equality = equality_line(database, now);
@@ -329,15 +329,15 @@ static bool database_is_well(const struct overview *overview, const struct datab
 
 int status_command(const struct request *request, struct overview *overview)
 {
-	int64_t now = time(NULL);
+	int64_t now = time(nullptr);
 	bool served = overview->count > 0;
-	_cleanup_free_ char *holder = served ? NULL : lock_holder();
+	_cleanup_free_ char *holder = served ? nullptr : lock_holder();
 	if (holder)
 		fprintf(stderr, "This cluster has no database yet.\n%s.\n", holder);
 	else if (!served)
 		fputs(NO_RESOURCE, stderr);
 	overview_confirm(overview);
-	struct libscols_table *table = request->json ? table_new(true) : NULL;
+	struct libscols_table *table = request->json ? table_new(true) : nullptr;
 	for (size_t i = 0; i < overview->count; i++) {
 		struct database *database = &overview->databases[i];
 		if (!request_selects(request, database))
@@ -357,9 +357,9 @@ int status_command(const struct request *request, struct overview *overview)
 		summary_print(overview, database, now);
 		scols_print_table(own);
 		scols_unref_table(own);
-		notes_print(database, NULL, false);
-		difference_print(database, NULL);
-		kept_print(database, NULL);
+		notes_print(database, nullptr, false);
+		difference_print(database, nullptr);
+		kept_print(database, nullptr);
 		maintenance_print(database, "\n");
 	}
 	if (!table && !holder)
@@ -375,7 +375,7 @@ int status_command(const struct request *request, struct overview *overview)
 static void readiness_print(const struct database *database, const struct node_view *node, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
-	_cleanup_free_ char *unfit = why_not_promotable(database, node), *age = primary ? age_text(primary->since, now) : NULL,
+	_cleanup_free_ char *unfit = why_not_promotable(database, node), *age = primary ? age_text(primary->since, now) : nullptr,
 			    *since = primary && primary->since ? str_printf(", promoted %s ago", age) : str_dup("");
 	if (node == primary)
 		printf("%s is the primary%s.\n", node->name, since);
@@ -401,8 +401,8 @@ static const struct node_view *node_find_or_complain(const struct database *data
 int why_command(const struct request *request, struct overview *overview)
 {
 	struct database *database = request_database(request, overview);
-	const struct node_view *one = database && request->node ? node_find_or_complain(database, request->node) : NULL;
-	int64_t now = time(NULL);
+	const struct node_view *one = database && request->node ? node_find_or_complain(database, request->node) : nullptr;
+	int64_t now = time(nullptr);
 	if (!database || (request->node && !one))
 		return 2;
 	overview_confirm(overview);
@@ -430,7 +430,7 @@ int why_command(const struct request *request, struct overview *overview)
 int may_stop_command(const struct request *request, struct overview *overview)
 {
 	struct database *database = request_database(request, overview);
-	const struct node_view *node = database && request->node ? node_find_or_complain(database, request->node) : NULL;
+	const struct node_view *node = database && request->node ? node_find_or_complain(database, request->node) : nullptr;
 	if (!node)
 		return 2;
 	enum tri may;

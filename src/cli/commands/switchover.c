@@ -48,7 +48,7 @@ static uint64_t node_rank(const struct job *job, const struct node_view *node)
 /* Returns the best replica that may be promoted, of those that are known to differ from the primary, or of the others. */
 static const struct node_view *best_replica(const struct job *job, bool differs)
 {
-	const struct node_view *primary = database_primary(job->database), *best = NULL;
+	const struct node_view *primary = database_primary(job->database), *best = nullptr;
 	uint64_t least = UINT64_MAX, highest = 0;
 	for (size_t i = 0; primary && i < job->database->count; i++) {
 		const struct node_view *node = &job->database->nodes[i];
@@ -73,7 +73,7 @@ const struct node_view *switchover_target(const struct job *job)
 
 int undisputed_target_require(struct job *job)
 {
-	const struct node_view *differing = switchover_target(job) ? NULL : best_replica(job, true);
+	const struct node_view *differing = switchover_target(job) ? nullptr : best_replica(job, true);
 	if (!differing)
 		return 0;
 	job_advise(job, "To see the differences, and how to end them:\n    systole compare\nIf %s is right:\n    systole switchover %s",
@@ -96,7 +96,7 @@ static bool server_is_writable(struct context *ctx, struct sql *sql, char **ret_
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error ignored;
-	bool is_writable = context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) == SQL_OK &&
+	bool is_writable = context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, nullptr) == SQL_OK &&
 			   tri_read_only(sql_value(&rows, 0, "read_only")) == TRI_NO;
 	if (is_writable && ret_executed)
 		str_set(ret_executed, sql_value(&rows, 0, "executed"));
@@ -112,7 +112,7 @@ static void servers_watch(struct switchover *move)
 		move->closed_ms = clock_now_ms();
 	if (before && !str_equal(before, move->executed))
 		move->has_writers = true;
-	if (!move->opened_ms && move->closed_ms && move->new_server && server_is_writable(ctx, move->new_server, NULL))
+	if (!move->opened_ms && move->closed_ms && move->new_server && server_is_writable(ctx, move->new_server, nullptr))
 		move->opened_ms = clock_now_ms();
 }
 
@@ -123,7 +123,7 @@ static int other_primary_note(struct switchover *move, const struct overview *ov
 	_cleanup_free_ char *unaddressed = why_not_addressed(overview, now, primary);
 	if (unaddressed && !strstr(unaddressed, "has failed"))
 		return 0;
-	move->instead = unaddressed ? NULL : database_node(move->job->database, primary->name);
+	move->instead = unaddressed ? nullptr : database_node(move->job->database, primary->name);
 	move->opened_ms = clock_now_ms();
 	return job_fail(move->job, "%s is the primary now, and not %s: systole why %s", primary->name, move->to->name, move->to->name);
 }
@@ -134,14 +134,15 @@ static int outcome_read(struct switchover *move)
 	_cleanup_(overview_clear) struct overview overview = {0};
 	struct job *job = move->job;
 	const struct database *now = database_gather_again(job->database, &overview);
-	const struct node_view *primary = now ? database_primary(now) : NULL, *target = now ? database_node(now, move->to->name) : NULL;
+	const struct node_view *primary = now ? database_primary(now) : nullptr,
+			       *target = now ? database_node(now, move->to->name) : nullptr;
 	if (!primary || primary == target)
-		return primary != NULL;
+		return primary != nullptr;
 	if (primary->published.epoch != move->from->published.epoch || !str_equal(primary->name, move->from->name))
 		return other_primary_note(move, &overview, now);
 	if (!target || str_empty(target->unfit))
 		return 0;
-	job->failure = job->step == job->steps ? JOB_REFUSED : NULL;
+	job->failure = job->step == job->steps ? JOB_REFUSED : nullptr;
 	return job_fail(job, "%s", target->unfit);
 }
 
@@ -166,9 +167,9 @@ static bool move_is_complete(const struct switchover *move)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
 	const struct database *now = database_gather_again(move->job->database, &overview);
-	const struct node_view *primary = now ? database_node(now, move->to->name) : NULL,
-			       *former = now ? database_node(now, move->from->name) : NULL;
-	_cleanup_free_ char *unaddressed = primary ? why_not_addressed(&overview, now, primary) : NULL;
+	const struct node_view *primary = now ? database_node(now, move->to->name) : nullptr,
+			       *former = now ? database_node(now, move->from->name) : nullptr;
+	_cleanup_free_ char *unaddressed = primary ? why_not_addressed(&overview, now, primary) : nullptr;
 	return primary && !unaddressed && former && node_receives(now, former);
 }
 
@@ -177,7 +178,7 @@ static bool move_is_complete(const struct switchover *move)
  * role meanwhile. */
 static int pause_print(const struct switchover *move)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	bool has_ended = false;
 	for (struct wait wait = {HISTORY_MS, move->has_writers ? LOOK_MS : ARRIVAL_MS, .since_ms = clock_now_ms()};
 	     !has_ended && wait_more(&wait);) {
@@ -185,7 +186,7 @@ static int pause_print(const struct switchover *move)
 			text = history_pause(move->job->database, (move->instead ? move->instead : move->to)->name);
 		if (!move->instead && new_primary_check(move->job, move->to->name))
 			return -1;
-		has_ended = move->has_writers ? text != NULL : move->instead || move_is_complete(move);
+		has_ended = move->has_writers ? text != nullptr : move->instead || move_is_complete(move);
 	}
 	if (text)
 		job_say("%s", text);
@@ -202,8 +203,8 @@ static void failover_print(const struct switchover *move, uint64_t began_ms)
 	for (struct wait wait = {.limit_ms = FAILOVER_MS, .every_ms = LOOK_MS}; wait_more(&wait);) {
 		_cleanup_(overview_clear) struct overview overview = {0};
 		const struct database *now = database_gather_again(move->job->database, &overview);
-		const struct node_view *primary = now ? database_primary(now) : NULL;
-		_cleanup_free_ char *unaddressed = primary ? why_not_addressed(&overview, now, primary) : NULL;
+		const struct node_view *primary = now ? database_primary(now) : nullptr;
+		_cleanup_free_ char *unaddressed = primary ? why_not_addressed(&overview, now, primary) : nullptr;
 		if (!primary || unaddressed)
 			continue;
 		job_say("%s has taken over. Nobody could write for at most %.1f s.", primary->name,
@@ -255,7 +256,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 		move.new_server = server_open(&job->ctx, move.to);
 		servers_watch(&move);
 	}
-	signals_set(SIGNALS_CANCEL, NULL); /* the constraint must not stay */
+	signals_set(SIGNALS_CANCEL, nullptr); /* the constraint must not stay */
 	uint64_t began_ms = clock_now_ms();
 	/* A former primary with a failure on record counts as promoted until it is restarted, and Pacemaker 3 moves nothing until then. */
 	for (struct wait wait = {.limit_ms = WAIT_ANSWER_MS, .every_ms = LOOK_MS}; rc && wait_more(&wait);)
@@ -281,7 +282,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 	free(move.executed);
 	if (rc == 0 && has_failure_on_record(job, move.from->name))
 		recovery_wait(job, move.from->name);
-	signals_set(SIGNALS_END, NULL);
+	signals_set(SIGNALS_END, nullptr);
 	return rc;
 }
 
@@ -289,7 +290,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 static char *why_not_switch(const struct database *database, const struct node_view *target)
 {
 	const struct node_view *primary = database_primary(database);
-	_cleanup_free_ char *unfit = target ? why_not_promotable(database, target) : NULL;
+	_cleanup_free_ char *unfit = target ? why_not_promotable(database, target) : nullptr;
 	if (!target || unfit)
 		return target ? str_printf("%s: %s", target->name, unfit) : str_dup("no other node can be promoted: systole why");
 	_cleanup_free_ char *failure = hook_failure_text(database, target);
@@ -299,7 +300,7 @@ static char *why_not_switch(const struct database *database, const struct node_v
 		return str_printf("%s has the old value of a parameter, and writes would wait for its restart. First: systole restart %s",
 				  target->name, target->name);
 	if (!primary->published.channels)
-		return NULL;
+		return nullptr;
 	return str_printf("a switchover would end the replication of %s from outside of the cluster, by %s. Stop that replication first, "
 			  "and set it up on the new primary afterwards",
 			  primary->name, primary->published.channels);
@@ -307,7 +308,7 @@ static char *why_not_switch(const struct database *database, const struct node_v
 
 static char *why_not_hand_over(const struct job *job, const struct node_view *node)
 {
-	return node == database_primary(job->database) ? why_not_switch(job->database, switchover_target(job)) : NULL;
+	return node == database_primary(job->database) ? why_not_switch(job->database, switchover_target(job)) : nullptr;
 }
 
 /* Returns NULL unless the node is the primary and its successor is still warming up. */
@@ -315,10 +316,10 @@ static char *why_not_warm(const struct job *job, const struct node_view *node, c
 {
 	const struct node_view *planned = database_node(job->database, successor), *next = planned ? planned : switchover_target(job);
 	if (node != database_primary(job->database) || !next || !next->warmth)
-		return NULL;
+		return nullptr;
 	if (str_equal(next->warmth, WARMTH_UNKNOWN))
 		return str_printf("%s compares its buffer pool with the primary's.", next->name);
-	return str_starts(next->warmth, WARMTH_COLD) ? warmth_message(next->name, next->warmth) : NULL;
+	return str_starts(next->warmth, WARMTH_COLD) ? warmth_message(next->name, next->warmth) : nullptr;
 }
 
 #define WARMING_MS 300000   /* without progress */
@@ -328,13 +329,13 @@ static char *why_not_warm(const struct job *job, const struct node_view *node, c
 /* Waits for as long as the successor gets warmer, but in a script only for a fixed time. A cold one is no reason to fail. */
 static int warmth_wait(const struct job_step *step)
 {
-	_cleanup_free_ char *shown = NULL;
+	_cleanup_free_ char *shown = nullptr;
 	uint64_t quiet_ms = clock_now_ms() + WARMING_QUIET_MS;
 	struct job *job = step->job;
 	bool watched = isatty(STDOUT_FILENO);
 	for (struct wait wait = {.limit_ms = watched ? WARMING_MS : WARMING_SCRIPT_S * 1000}; wait_more(&wait);) {
 		_cleanup_free_ char *why =
-		    job_refresh(job) ? why_not_warm(job, database_node(job->database, step->node), step->data) : NULL;
+		    job_refresh(job) ? why_not_warm(job, database_node(job->database, step->node), step->data) : nullptr;
 		if (!why)
 			return 0;
 		if (str_equal(why, shown) || clock_left_ms(quiet_ms))
@@ -390,7 +391,7 @@ static int chosen_step(const struct job_step *step)
 	if (cluster_attr_set(name, choice, ATTR_PRIVATE, clock_now_ms() + WAIT_ANSWER_MS, &job->err))
 		return -1;
 	int rc = switchover_step(step);
-	(void)cluster_attr_set(name, NULL, ATTR_PRIVATE, clock_now_ms() + WAIT_ANSWER_MS, &(struct error){0});
+	(void)cluster_attr_set(name, nullptr, ATTR_PRIVATE, clock_now_ms() + WAIT_ANSWER_MS, &(struct error){0});
 	return rc;
 }
 
@@ -454,6 +455,7 @@ int switchover_command(struct job *job)
 			primary->name, primary->name);
 	}
 	job_leaves(job, "Pacemaker finishes what it has begun. `systole` shows which node is the primary.");
-	job_add(job, differs ? chosen_step : switchover_step, NULL, target->name, "Switch over from %s to %s", primary->name, target->name);
+	job_add(job, differs ? chosen_step : switchover_step, nullptr, target->name, "Switch over from %s to %s", primary->name,
+		target->name);
 	return job_run(job);
 }

@@ -1,6 +1,5 @@
 /* switchover.h - moves the role of the primary, waits for the end, and leaves no constraint behind. */
-#ifndef SYSTOLE_CLI_COMMANDS_SWITCHOVER_H
-#define SYSTOLE_CLI_COMMANDS_SWITCHOVER_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -13,5 +12,3 @@ int undisputed_target_require(struct job *job);
 /* Switches over and waits, if the step's node is the primary: to the node that step->data names if that may be promoted, else to the best
  * one. It first refreshes the overview, and waits up to a minute until a switchover is possible. */
 int primary_hand_over(const struct job_step *step);
-
-#endif

@@ -17,7 +17,7 @@ static char *why_not_reached(const struct job *job, const char *name)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
 	const struct database *now = database_gather_again(job->database, &overview);
-	const struct node_view *node = now ? database_node(now, name) : NULL;
+	const struct node_view *node = now ? database_node(now, name) : nullptr;
 	if (!node)
 		return str_dup("Pacemaker does not answer");
 	char *why = why_not_addressed(&overview, now, node);
@@ -35,7 +35,7 @@ int new_primary_check(struct job *job, const char *primary)
 
 int clients_arrival_wait(struct job *job, const char *primary)
 {
-	_cleanup_free_ char *why = NULL, *shown = NULL;
+	_cleanup_free_ char *why = nullptr, *shown = nullptr;
 	const char *program = hook_program(job->database);
 	uint64_t began_ms = clock_now_ms();
 	if (!program && !virtual_ip_has_provider(&job->overview, job->database))
@@ -43,7 +43,7 @@ int clients_arrival_wait(struct job *job, const char *primary)
 	for (struct wait wait = {.limit_ms = ARRIVAL_MS, .every_ms = LOOK_MS}; wait_more(&wait);) {
 		if (new_primary_check(job, primary))
 			return -1;
-		str_set(&why, NULL);
+		str_set(&why, nullptr);
 		if (!(why = why_not_reached(job, primary)))
 			return job_say("%s %.1f s later.", program ? "on_role_change has succeeded there" : "The address has followed",
 				       (double)(clock_now_ms() - began_ms) / 1000);

@@ -1,6 +1,5 @@
 /* switchover_address.h - the end of a switchover where a provider or a program leads the clients to the new primary. */
-#ifndef SYSTOLE_CLI_COMMANDS_SWITCHOVER_ADDRESS_H
-#define SYSTOLE_CLI_COMMANDS_SWITCHOVER_ADDRESS_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -9,5 +8,3 @@
 int clients_arrival_wait(struct job *job, const char *primary);
 /* Fails if that node is no longer the primary. A switchover must then stop waiting, because its constraint holds up the failover. */
 int new_primary_check(struct job *job, const char *primary);
-
-#endif

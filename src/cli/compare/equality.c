@@ -50,7 +50,7 @@ struct node_equality node_equality(const struct database *database, const struct
 	const struct compared_node *compared = results_node(&results, node->name);
 	struct node_equality equality = {.equal_at = results_equal_at(&results, node->name),
 					 .differs = results_differs(&results, node->name),
-					 .table = difference ? results_table_name(&difference->table) : NULL,
+					 .table = difference ? results_table_name(&difference->table) : nullptr,
 					 .tables_left_out = results.last.omitted};
 	equality.is_known = page_status_parse(node->pages, &equality.pages);
 	if (node_should_have_copy(database, node) && was_left_out(&results, compared))
@@ -66,7 +66,7 @@ bool node_differs(const struct database *database, const struct node_view *node)
 
 void node_equality_clear(struct node_equality *equality)
 {
-	str_set(&equality->table, NULL);
+	str_set(&equality->table, nullptr);
 }
 
 static uint64_t earliest(uint64_t one, uint64_t other)
@@ -192,7 +192,7 @@ static char *pages_line(const struct census *census, int64_t now)
 	_cleanup_free_ char *age = age_text((int64_t)census->checked_at, now);
 	struct strbuf line = {0};
 	if (census->has_damage)
-		return NULL;
+		return nullptr;
 	if (!census->checked_at)
 		return str_dup("Not all pages have been checked yet.");
 	strbuf_addf(&line, "No page was damaged %s ago.", age);
@@ -209,8 +209,8 @@ char *equality_line(const struct database *database, int64_t now)
 	bool is_outside = reference.kind == REFERENCE_ACTIVE_SITE || reference.kind == REFERENCE_OLD_PRIMARY;
 	bool any_is_equal = census.equal.count > (is_outside ? 0 : 1);
 	const char *other = reference.kind == REFERENCE_ACTIVE_SITE ? "the active site" : "the old primary";
-	if (!census.publishing || reference.kind == REFERENCE_NONE || (!any_is_equal && results_difference(&results, NULL)))
-		return NULL;
+	if (!census.publishing || reference.kind == REFERENCE_NONE || (!any_is_equal && results_difference(&results, nullptr)))
+		return nullptr;
 	if (!any_is_equal && (reference.kind == REFERENCE_ACTIVE_SITE || (!is_outside && census.count == 1)))
 		return pages_line(&census, now);
 	struct strbuf line = {0};
@@ -246,7 +246,7 @@ static const char *agreeing_find(const struct database *database, const struct c
 		if (agrees)
 			return node->name;
 	}
-	return NULL;
+	return nullptr;
 }
 
 char *equality_problem(const struct database *database, const struct node_view *only)
@@ -258,7 +258,7 @@ char *equality_problem(const struct database *database, const struct node_view *
 	_cleanup_(words_clear) struct words tables = {0};
 	struct strbuf out = {0};
 	if (reference.kind == REFERENCE_NONE || (only && only != reference.node && !results_differs(&results, only->name)))
-		return NULL;
+		return nullptr;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		const struct table_difference *difference = results_difference(&results, node->name);
 		/* A node that has diverged says so itself, with its own command. */
@@ -269,7 +269,7 @@ char *equality_problem(const struct database *database, const struct node_view *
 		name_add_once(&tables, table);
 	}
 	if (!tables.count)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *names = names_text(&disagreement.differing), *list = names_text(&tables), *title = reference_title(&reference),
 			    *remedy = remedy_text(&disagreement);
 	const char *quote = strchr(tables.items[0], '`') ? "'" : "";

@@ -1,6 +1,5 @@
 /* equality.h - what the nodes have published about their pages and rows, for `systole`, its metrics and `systole adopt`. Pure. */
-#ifndef SYSTOLE_CLI_COMPARE_EQUALITY_H
-#define SYSTOLE_CLI_COMPARE_EQUALITY_H
+#pragma once
 
 #include "cli/view/overview.h"
 #include "core/compare/results.h"
@@ -30,5 +29,3 @@ char *equality_line(const struct database *database, int64_t now);
 /* Returns the tables that differ and what to type, as folded lines, or NULL. `only` restricts it to differences of that node, unless it is
  * NULL or the primary. The caller frees. */
 char *equality_problem(const struct database *database, const struct node_view *only);
-
-#endif

@@ -42,16 +42,17 @@ static void findings_add(struct result *result, const struct object_findings *fi
 {
 	for (size_t i = 0; i < findings->count; i++) {
 		const struct object_difference *difference = &findings->differences[i];
-		_cleanup_free_ char *table = difference->table ? table_shown(&(struct table){difference->schema, difference->table}) : NULL;
+		_cleanup_free_ char *table =
+		    difference->table ? table_shown(&(struct table){difference->schema, difference->table}) : nullptr;
 		if (definition_is_named(result, findings->node, table))
 			continue;
-		struct entry *entry = result_append(result, ENTRY_OBJECT_DIFFERS, findings->node, table, NULL, difference->why);
+		struct entry *entry = result_append(result, ENTRY_OBJECT_DIFFERS, findings->node, table, nullptr, difference->why);
 		entry->object = str_dup(difference->title);
 		entry->statements = str_dup(difference->statements);
 	}
 	if (!findings->gaps)
 		return;
-	struct entry *entry = result_append(result, ENTRY_OBJECTS_NOT_COMPARED, findings->node, NULL, uncompared_word(findings->cause),
+	struct entry *entry = result_append(result, ENTRY_OBJECTS_NOT_COMPARED, findings->node, nullptr, uncompared_word(findings->cause),
 					    gap_text(findings->cause));
 	entry->object = str_dup(findings->gaps);
 }
@@ -84,7 +85,7 @@ static char *difference_find(struct job *job, const struct node_view *primary, c
 {
 	const struct peer_facts *server = &target->published;
 	uint64_t deadline_ms = clock_now_ms() + BEFORE_SWITCHOVER_MS;
-	char *text = NULL;
+	char *text = nullptr;
 	bool is_whole = false;
 	if (job_context(job, true) == 0) {
 		struct object_findings *findings = objects_compare(
@@ -151,7 +152,7 @@ char *objects_problem(const struct database *database, const struct node_view *o
 		if (str_in_list(summary.differing, database->nodes[i].name))
 			words_add_one(&nodes, database->nodes[i].name);
 	if (!nodes.count || (only && only != reference.node && !str_in_list(summary.differing, only->name)))
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *names = names_text(&nodes), *title = reference_title(&reference);
 	sentence_add(&out,
 		     "%s %s from %s, for example in %s. After a failover the application could notice that. To see the differences, and "

@@ -1,7 +1,6 @@
 /* objects.h - the command's side of the comparison of accounts, routines, views and definitions: in `systole compare`, before a planned
  * switchover, and on the screen of `systole`. */
-#ifndef SYSTOLE_CLI_COMPARE_OBJECTS_H
-#define SYSTOLE_CLI_COMPARE_OBJECTS_H
+#pragma once
 
 #include "cli/compare/parties.h"
 #include "cli/job/job.h"
@@ -19,5 +18,3 @@ int objects_switchover_check(struct job *job, const struct node_view *target, bo
 bool objects_differ(const struct database *database, const struct node_view *node);
 /* Returns folded lines that say which nodes differ in their objects, or NULL. `only`: as for equality_problem(). The caller frees. */
 char *objects_problem(const struct database *database, const struct node_view *only);
-
-#endif

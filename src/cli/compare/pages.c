@@ -26,9 +26,9 @@ struct page_check {
 /* Ends a check that has no result. An earlier clean one lets the rows be read: without it, a SELECT could crash the server. */
 static void check_give_up(struct page_check *check, const char *cause, const char *why, struct result *result)
 {
-	(void)result_add(result, ENTRY_PAGES_NOT_CHECKED, check->node->name, NULL, cause, why);
+	(void)result_add(result, ENTRY_PAGES_NOT_CHECKED, check->node->name, nullptr, cause, why);
 	if (check->status.state != PAGES_CLEAN)
-		(void)result_add(result, ENTRY_NOT_COMPARED, check->node->name, NULL, "unchecked-pages",
+		(void)result_add(result, ENTRY_NOT_COMPARED, check->node->name, nullptr, "unchecked-pages",
 				 "rows are read only after a check of the pages");
 	check->has_ended = true;
 }
@@ -40,7 +40,7 @@ static void check_finish(struct page_check *check, struct result *result)
 	check->has_ended = true;
 	if (status->state == PAGES_DAMAGED) {
 		_cleanup_free_ char *page = damage_text(status->damaged_file, status->damaged_page);
-		(void)result_add(result, ENTRY_DAMAGED, check->node->name, NULL, NULL, page);
+		(void)result_add(result, ENTRY_DAMAGED, check->node->name, nullptr, nullptr, page);
 		return;
 	}
 	words_add_one(&result->clean_nodes, check->node->name);
@@ -49,7 +49,7 @@ static void check_finish(struct page_check *check, struct result *result)
 	_cleanup_free_ char *more =
 				skipped->count > 1 ? str_printf(", and %llu more", (unsigned long long)skipped->count - 1) : str_dup(""),
 			    *why = str_printf("%s (%s)%s", skipped->example, page_skip_text(skipped->why), more);
-	(void)result_add(result, ENTRY_PAGES_NOT_CHECKED, check->node->name, NULL, page_skip_word(skipped->why), why);
+	(void)result_add(result, ENTRY_PAGES_NOT_CHECKED, check->node->name, nullptr, page_skip_word(skipped->why), why);
 }
 
 static void check_begin(struct context *ctx, struct page_check *check, const char *table, struct result *result)
@@ -84,7 +84,7 @@ static const char *value_of_node(const struct attr_values *values, const char *n
 	for (size_t i = 0; i < values->count; i++)
 		if (str_equal(values->items[i].node, node))
 			return values->items[i].value;
-	return NULL;
+	return nullptr;
 }
 
 /* Looks at all nodes once, and shows how far the slowest is. Returns false when all checks have ended. */
@@ -103,7 +103,7 @@ static bool checks_follow(const struct context *ctx, struct page_check *checks, 
 		lowest_percent = percent < lowest_percent ? percent : lowest_percent;
 		goes_on = true;
 	}
-	progress_bar(goes_on ? "Checking pages" : NULL, (unsigned int)lowest_percent * 10);
+	progress_bar(goes_on ? "Checking pages" : nullptr, (unsigned int)lowest_percent * 10);
 	return goes_on;
 }
 

@@ -1,6 +1,5 @@
 /* pages.h - the first half of `systole compare`: has the nodes check their pages now, and waits for them. */
-#ifndef SYSTOLE_CLI_COMPARE_PAGES_H
-#define SYSTOLE_CLI_COMPARE_PAGES_H
+#pragma once
 
 #include "cli/compare/parties.h"
 #include "run/node/context.h"
@@ -8,5 +7,3 @@
 /* Adds what each node finds to the result. A node whose rows are not safe to read is then left out. table: only the files of the tables
  * with this name are needed; NULL: all. */
 void pages_await(struct context *ctx, const struct parties *parties, const char *table, struct result *result);
-
-#endif

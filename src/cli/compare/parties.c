@@ -15,16 +15,16 @@ struct reference reference_find(const struct database *database)
 	if (primary)
 		return (struct reference){REFERENCE_PRIMARY, primary, primary->name, primary->name};
 	if (database->adopting && !str_empty(old_primary))
-		return (struct reference){REFERENCE_OLD_PRIMARY, NULL, OLD_PRIMARY_NAME, old_primary};
+		return (struct reference){REFERENCE_OLD_PRIMARY, nullptr, OLD_PRIMARY_NAME, old_primary};
 	if (database_is_standby(database))
-		return (struct reference){REFERENCE_ACTIVE_SITE, NULL, SITE_NAME, database->site.address};
+		return (struct reference){REFERENCE_ACTIVE_SITE, nullptr, SITE_NAME, database->site.address};
 	return (struct reference){0};
 }
 
 char *reference_title(const struct reference *reference)
 {
 	if (reference->kind == REFERENCE_NONE)
-		return NULL;
+		return nullptr;
 	if (reference->kind == REFERENCE_ACTIVE_SITE)
 		return str_dup("the active site");
 	return str_printf("the %sprimary %s", reference->kind == REFERENCE_OLD_PRIMARY ? "old " : "", reference->shown);
@@ -46,9 +46,9 @@ static void node_judge(const struct node_view *node, struct result *result)
 {
 	_cleanup_free_ char *state = node_state(node);
 	if (!node_has_server(node))
-		(void)result_add(result, ENTRY_NOT_COMPARED, node->name, NULL, "not-running", state);
+		(void)result_add(result, ENTRY_NOT_COMPARED, node->name, nullptr, "not-running", state);
 	else if (!node->pages)
-		(void)result_add(result, ENTRY_NOT_COMPARED, node->name, NULL, "older-release", "an older release of Systole");
+		(void)result_add(result, ENTRY_NOT_COMPARED, node->name, nullptr, "older-release", "an older release of Systole");
 }
 
 struct parties parties_find(const struct database *database, const struct config *config, struct result *result)

@@ -1,6 +1,5 @@
 /* parties.h - which servers are compared with which, on each kind of cluster. Pure. */
-#ifndef SYSTOLE_CLI_COMPARE_PARTIES_H
-#define SYSTOLE_CLI_COMPARE_PARTIES_H
+#pragma once
 
 #include "cli/compare/result.h"
 #include "cli/view/overview.h"
@@ -39,5 +38,3 @@ struct parties {
 /* Finds the parties, and adds an entry to the result for each node that cannot take part. The caller clears. */
 struct parties parties_find(const struct database *database, const struct config *config, struct result *result);
 void parties_clear(struct parties *parties);
-
-#endif

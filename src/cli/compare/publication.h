@@ -1,6 +1,5 @@
 /* publication.h - tells the cluster what `systole compare` has found, so that `systole` and the agents know it. It never tells a key. */
-#ifndef SYSTOLE_CLI_COMPARE_PUBLICATION_H
-#define SYSTOLE_CLI_COMPARE_PUBLICATION_H
+#pragma once
 
 #include "cli/compare/parties.h"
 #include "core/compare/results.h"
@@ -22,5 +21,3 @@ void draft_step_add(struct publication_draft *draft, const struct compare_step *
  * Returns whether the agents will rebuild all nodes that differ by themselves. */
 bool draft_publish(const struct context *ctx, const struct database *database, struct publication_draft *draft, bool is_whole);
 void draft_clear(struct publication_draft *draft);
-
-#endif

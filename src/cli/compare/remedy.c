@@ -27,7 +27,7 @@ void name_add_once(struct words *names, const char *name)
 
 void sentence_add(struct strbuf *out, const char *format, ...)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	va_list arguments;
 	va_start(arguments, format);
 	if (vasprintf(&text, format, arguments) < 0)

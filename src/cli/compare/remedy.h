@@ -1,6 +1,5 @@
 /* remedy.h - what to type when nodes differ from their reference. Pure. */
-#ifndef SYSTOLE_CLI_COMPARE_REMEDY_H
-#define SYSTOLE_CLI_COMPARE_REMEDY_H
+#pragma once
 
 #include "cli/compare/parties.h"
 #include "core/setup/setup_words.h"
@@ -23,5 +22,3 @@ char *names_text(const struct words *names);
 void name_add_once(struct words *names, const char *name);
 /* Appends a folded sentence, and ends its line. */
 void sentence_add(struct strbuf *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-#endif

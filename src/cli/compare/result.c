@@ -41,9 +41,9 @@ static void key_add(struct entry *entry, const char *key)
 void result_add_difference(struct result *result, const char *node, const char *table, const struct compare_finding *finding)
 {
 	if (finding->outcome == COMPARE_DEFINITION_DIFFERS)
-		(void)result_add(result, ENTRY_DEFINITION_DIFFERS, node, table, NULL, finding->detail);
+		(void)result_add(result, ENTRY_DEFINITION_DIFFERS, node, table, nullptr, finding->detail);
 	if (finding->outcome == COMPARE_GENERATED_DIFFERS) {
-		struct entry *entry = result_add(result, ENTRY_OBJECT_DIFFERS, node, table, NULL, "its stored generated values differ");
+		struct entry *entry = result_add(result, ENTRY_OBJECT_DIFFERS, node, table, nullptr, "its stored generated values differ");
 		_cleanup_free_ char *title = str_printf("the table %s", table),
 				    *statement = str_printf("ALTER TABLE %s FORCE, ALGORITHM = COPY;", table);
 		str_set(&entry->object, title);
@@ -51,7 +51,7 @@ void result_add_difference(struct result *result, const char *node, const char *
 	}
 	if (finding->outcome != COMPARE_ROWS_DIFFER)
 		return;
-	struct entry *entry = result_add(result, ENTRY_ROWS_DIFFER, node, table, NULL, finding->detail);
+	struct entry *entry = result_add(result, ENTRY_ROWS_DIFFER, node, table, nullptr, finding->detail);
 	entry->has_more_keys = entry->has_more_keys || finding->has_more_keys;
 	for (size_t i = 0; i < finding->key_count; i++)
 		key_add(entry, finding->keys[i]);

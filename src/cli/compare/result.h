@@ -1,6 +1,5 @@
 /* result.h - what one run of `systole compare` has found. Pure. */
-#ifndef SYSTOLE_CLI_COMPARE_RESULT_H
-#define SYSTOLE_CLI_COMPARE_RESULT_H
+#pragma once
 
 #include "core/compare/step.h"
 #include "core/setup/setup_words.h"
@@ -62,5 +61,3 @@ bool result_leaves_out(const struct result *result, const char *node);
 bool result_node_differs(const struct result *result, const char *node);
 enum result_status result_status(const struct result *result);
 void result_clear(struct result *result);
-
-#endif

@@ -33,7 +33,7 @@ struct rows_run {
 static bool scope_is_empty(struct context *ctx, const struct parties *parties, const struct table *scope)
 {
 	_cleanup_(compare_step_clear) struct compare_step step = {0};
-	struct comparison *comparison = comparison_open(ctx, &parties->server, NULL, 0);
+	struct comparison *comparison = comparison_open(ctx, &parties->server, nullptr, 0);
 	comparison_restrict(comparison, scope->schema, scope->name);
 	comparison_step(comparison, &(struct compare_place){0}, &step);
 	comparison_close(comparison);
@@ -48,7 +48,7 @@ bool rows_scope_find(struct context *ctx, const struct parties *parties, const c
 		return false;
 	bool is_bare = str_equal(ret->schema, no_schema);
 	if (is_bare)
-		str_set(&ret->schema, NULL);
+		str_set(&ret->schema, nullptr);
 	if (parties->reference.kind == REFERENCE_NONE || !scope_is_empty(ctx, parties, ret))
 		return true;
 	if (!is_bare)
@@ -87,7 +87,7 @@ static void step_make(struct rows_run *run, const struct compare_place *place, s
 		if (step->pass_ended)
 			return;
 		reads_counter_add(run->counter, step);
-		_cleanup_free_ char *table = step->table ? table_shown(&(struct table){step->schema, step->table}) : NULL;
+		_cleanup_free_ char *table = step->table ? table_shown(&(struct table){step->schema, step->table}) : nullptr;
 		for (size_t i = 0; i < step->finding_count; i++)
 			result_add_difference(run->result, run->parties->nodes[i]->name, table, &step->findings[i]);
 		if (!is_worth_repeating(run, step) || signals_cancelled())
@@ -108,7 +108,7 @@ static void omission_add(struct rows_run *run, size_t node, const char *table, c
 	bool shows_detail = finding->detail && !uncompared_lasts(finding->cause),
 	     ends_node = !table || uncompared_concerns_node(finding->cause);
 	_cleanup_free_ char *why = shows_detail ? str_printf("%s: %s", text, finding->detail) : str_dup(text);
-	(void)result_add(run->result, ENTRY_NOT_COMPARED, run->parties->nodes[node]->name, ends_node ? NULL : table,
+	(void)result_add(run->result, ENTRY_NOT_COMPARED, run->parties->nodes[node]->name, ends_node ? nullptr : table,
 			 uncompared_word(finding->cause), why);
 	if (ends_node)
 		node_leave_out(run, node);
@@ -121,14 +121,14 @@ static void damage_add(struct rows_run *run, const struct node_view *node, const
 	_cleanup_free_ char *why = str_printf("its server cannot read %s", table);
 	if (result_leaves_out(run->result, node->name))
 		return;
-	(void)result_add(run->result, ENTRY_DAMAGED, node->name, NULL, uncompared_word(UNCOMPARED_UNREADABLE), why);
+	(void)result_add(run->result, ENTRY_DAMAGED, node->name, nullptr, uncompared_word(UNCOMPARED_UNREADABLE), why);
 	unreadable_report(run->ctx, node->name, step->schema, step->table);
 }
 
 /* Counts a step's rows, and notes what it has not compared. */
 static void step_count(struct rows_run *run, const struct compare_step *step)
 {
-	_cleanup_free_ char *table = step->table ? table_shown(&(struct table){step->schema, step->table}) : NULL;
+	_cleanup_free_ char *table = step->table ? table_shown(&(struct table){step->schema, step->table}) : nullptr;
 	for (size_t i = 0; i < step->finding_count; i++) {
 		if (!run->is_left_out[i] && step->findings[i].outcome == COMPARE_NOT_COMPARED)
 			omission_add(run, i, table, &step->findings[i]);
@@ -164,7 +164,7 @@ static void steps_make(struct rows_run *run)
 		place = step.next;
 		step.next = (struct compare_place){0};
 	}
-	progress_bar(NULL, 0);
+	progress_bar(nullptr, 0);
 }
 
 /* Opens the sessions, and makes all steps. A signal only ends the steps, because the warmers must be told that the reading is over. */
@@ -180,12 +180,13 @@ static void sessions_run(struct context *ctx, struct rows_run *run, const struct
 	for (size_t i = 0; i < parties->count; i++)
 		if (result_leaves_out(run->result, parties->nodes[i]->name))
 			node_leave_out(run, i);
-	const struct compare_place first = {.schema = scope->name ? scope->schema : NULL, .table = scope->schema ? scope->name : NULL};
-	signals_set(SIGNALS_CANCEL, NULL);
+	const struct compare_place first = {.schema = scope->name ? scope->schema : nullptr,
+					    .table = scope->schema ? scope->name : nullptr};
+	signals_set(SIGNALS_CANCEL, nullptr);
 	run->counter = reads_counter_open(ctx, &parties->server, servers, parties->count, &first, true);
 	steps_make(run);
 	reads_counter_close(run->counter);
-	signals_set(SIGNALS_END, NULL);
+	signals_set(SIGNALS_END, nullptr);
 	comparison_close(run->comparison);
 	free(servers);
 }
@@ -196,7 +197,7 @@ static const char *why_no_reference(const struct parties *parties, const struct 
 	if (parties->reference.kind == REFERENCE_NONE)
 		return "there is no primary";
 	return parties->reference.node && result_leaves_out(result, parties->reference.node->name) ? "the primary's rows were not read"
-												   : NULL;
+												   : nullptr;
 }
 
 void rows_compare(struct context *ctx, const struct parties *parties, const struct table *scope, struct result *result,
@@ -205,7 +206,7 @@ void rows_compare(struct context *ctx, const struct parties *parties, const stru
 	const char *obstacle = why_no_reference(parties, result);
 	for (size_t i = 0; obstacle && i < parties->count; i++)
 		if (!result_leaves_out(result, parties->nodes[i]->name))
-			(void)result_add(result, ENTRY_NOT_COMPARED, parties->nodes[i]->name, NULL,
+			(void)result_add(result, ENTRY_NOT_COMPARED, parties->nodes[i]->name, nullptr,
 					 uncompared_word(UNCOMPARED_NO_REFERENCE), obstacle);
 	if (obstacle || !parties->count)
 		return;

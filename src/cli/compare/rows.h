@@ -1,6 +1,5 @@
 /* rows.h - the second half of `systole compare`: compares rows and definitions without rest, and repeats a step whose obstacle may pass. */
-#ifndef SYSTOLE_CLI_COMPARE_ROWS_H
-#define SYSTOLE_CLI_COMPARE_ROWS_H
+#pragma once
 
 #include "cli/compare/parties.h"
 #include "cli/compare/publication.h"
@@ -14,5 +13,3 @@ bool rows_scope_find(struct context *ctx, const struct parties *parties, const c
  * signal it returns early, and signals_cancelled() is true. */
 void rows_compare(struct context *ctx, const struct parties *parties, const struct table *scope, struct result *result,
 		  struct publication_draft *draft);
-
-#endif

@@ -83,8 +83,8 @@ static void objects_equality_add(struct strbuf *out, const struct parties *parti
 	for (size_t i = 0; result->has_compared_objects && i < parties->count; i++) {
 		const char *node = parties->nodes[i]->name;
 		bool is_open =
-		    has_entry(result, ENTRY_OBJECT_DIFFERS, node, NULL) || has_entry(result, ENTRY_OBJECTS_NOT_COMPARED, node, NULL);
-		if (!is_open && !result_leaves_out(result, node) && !has_entry(result, ENTRY_DEFINITION_DIFFERS, node, NULL))
+		    has_entry(result, ENTRY_OBJECT_DIFFERS, node, nullptr) || has_entry(result, ENTRY_OBJECTS_NOT_COMPARED, node, nullptr);
+		if (!is_open && !result_leaves_out(result, node) && !has_entry(result, ENTRY_DEFINITION_DIFFERS, node, nullptr))
 			words_add_one(&equal, node);
 	}
 	_cleanup_free_ char *names = equal.count == parties->count ? str_dup("all nodes") : names_text(&equal);
@@ -104,7 +104,7 @@ static bool has_same_cause(const struct entry *one, const struct entry *other)
 static void cause_add(struct strbuf *out, const struct parties *parties, const struct result *result, const struct entry *first)
 {
 	_cleanup_(words_clear) struct words nodes = {0}, tables = {0};
-	const char *last_table = NULL;
+	const char *last_table = nullptr;
 	size_t table_count = 0;
 	for (const struct entry *entry = first; entry < result->entries + result->count; entry++) {
 		if (!has_same_cause(entry, first))
@@ -228,7 +228,7 @@ static void remedy_add(struct strbuf *out, const struct parties *parties, const 
 		else if (!disagreement.agreeing && node_agrees(result, node->name))
 			disagreement.agreeing = node->name;
 	}
-	_cleanup_free_ char *text = disagreement.differing.count ? remedy_text(&disagreement) : NULL;
+	_cleanup_free_ char *text = disagreement.differing.count ? remedy_text(&disagreement) : nullptr;
 	if (text)
 		strbuf_addf(out, "\n%s", text);
 	words_clear(&disagreement.differing);

@@ -28,7 +28,7 @@ void table_changes_clear(struct table_changes *list)
 	while (list->count)
 		table_change_clear(&list->items[--list->count]);
 	free(list->items);
-	list->items = NULL;
+	list->items = nullptr;
 }
 
 uint64_t change_size(const struct table_change *change)
@@ -121,7 +121,7 @@ void collection_add(struct collection *collection, struct table_change change)
  * changes in a list that is sorted by table. */
 static bool was_gone(const struct table_change *schema, const struct table_change *change)
 {
-	const struct table_change *last = NULL;
+	const struct table_change *last = nullptr;
 	if (change > schema && str_equal(change[-1].effect.table.name, change->effect.table.name))
 		last = &change[-1];
 	for (; schema < change && !schema->effect.table.name && change_order(schema, change) < 0; schema++)

@@ -1,6 +1,5 @@
 /* changes.h - collects what the transactions of an archive have done to tables, in a bounded amount of memory. */
-#ifndef SYSTOLE_CLI_FIND_CHANGES_H
-#define SYSTOLE_CLI_FIND_CHANGES_H
+#pragma once
 
 #include "core/archive/effect.h"
 #include "run/archive/archive.h"
@@ -43,5 +42,3 @@ void collection_add(struct collection *collection, struct table_change change);
 /* Sets drops_nothing, and sorts both lists in the order of the archive. */
 void collection_finish(struct collection *collection);
 void collection_clear(struct collection *collection);
-
-#endif

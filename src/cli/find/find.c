@@ -132,11 +132,11 @@ static void commands_print(const struct request *request, const struct database 
 			   const struct offer *offer)
 {
 	const struct node_view *primary = database_primary(database);
-	_cleanup_(table_clear) struct table typed = table_typed(OR_EMPTY(request->table), NULL);
+	_cleanup_(table_clear) struct table typed = table_typed(OR_EMPTY(request->table), nullptr);
 	const struct table *table = offer->table.name ? &offer->table : &typed;
 	_cleanup_free_ char *history = offer->history ? str_printf("%llu", (unsigned long long)offer->history) : str_dup("N");
 	uint64_t oldest = offer->history ? offer->history : archive->histories[0].number;
-	_cleanup_free_ char *from = request->from || oldest < archive->owned_from ? word_quoted(archive->dir) : NULL,
+	_cleanup_free_ char *from = request->from || oldest < archive->owned_from ? word_quoted(archive->dir) : nullptr,
 			    *source = str_printf("--history %s%s%s%s%s", history, request->database ? " --database " : "",
 						 OR_EMPTY(request->database), from ? " --from " : "", OR_EMPTY(from));
 	printf(

@@ -1,6 +1,5 @@
 /* ranking.h - orders the series by how likely each is the mistake, and judges whether the first can be offered as that. */
-#ifndef SYSTOLE_CLI_FIND_RANKING_H
-#define SYSTOLE_CLI_FIND_RANKING_H
+#pragma once
 
 #include "cli/find/series.h"
 
@@ -21,5 +20,3 @@ struct ranking {
 
 /* from_s: where the search began; 0: at the beginning of the archive. The ranking borrows the changes of the collection. */
 void ranking_make(struct collection *collection, uint64_t from_s, struct ranking *ret);
-
-#endif

@@ -57,7 +57,7 @@ static void statement_read(struct reader *reader, const struct binlog_event *eve
 		bool is_harmless = effect->kind == EFFECT_INSERT || effect->kind == EFFECT_DEFINE || effect->kind == EFFECT_ENGINE;
 		if (is_harmless || (!change.is_wanted && (change_is_of_rows(&change) || is_own(&effect->table))))
 			continue;
-		change.statement = change.is_wanted ? event_summary(event) : NULL;
+		change.statement = change.is_wanted ? event_summary(event) : nullptr;
 		table_change_add(&reader->changes, change);
 		effect->table = (struct table){0};
 	}
@@ -68,7 +68,7 @@ static const struct table_map *map_find(const struct reader *reader, uint64_t id
 	for (size_t age = 1; age <= reader->map_count && age <= MAPS; age++)
 		if (reader->maps[(reader->map_count - age) % MAPS].id == id)
 			return &reader->maps[(reader->map_count - age) % MAPS];
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the transaction's change of this kind and table, which is added if it is new. */
@@ -81,7 +81,7 @@ static struct table_change *change_find(struct reader *reader, enum effect_kind 
 			return &list->items[i];
 	}
 	table_change_add(list, (struct table_change){.effect = {.kind = kind, .table = {str_dup(map->schema), str_dup(map->name)}},
-						     .statement = reader->annotation.type ? event_summary(&reader->annotation) : NULL,
+						     .statement = reader->annotation.type ? event_summary(&reader->annotation) : nullptr,
 						     .is_wanted = true});
 	return &list->items[list->count - 1];
 }
@@ -203,7 +203,7 @@ int search_span(struct search *search, const struct archive *archive, uint64_t f
 		gtid_set_free(reader.seen);
 		strbuf_clear(&reader.annotation_text);
 	}
-	progress_count(NULL, 0, 0);
+	progress_count(nullptr, 0, 0);
 	return rc;
 }
 

@@ -1,6 +1,5 @@
 /* search.h - reads the transactions of an archive in a span of time, for `systole find`. */
-#ifndef SYSTOLE_CLI_FIND_SEARCH_H
-#define SYSTOLE_CLI_FIND_SEARCH_H
+#pragma once
 
 #include "cli/find/series.h"
 
@@ -13,7 +12,5 @@ struct search {
 };
 
 /* Adds the transactions that were committed from from_s to before to_s. */
-int search_span(struct search *search, const struct archive *archive, uint64_t from_s, uint64_t to_s, struct error *err);
+[[nodiscard]] int search_span(struct search *search, const struct archive *archive, uint64_t from_s, uint64_t to_s, struct error *err);
 void search_clear(struct search *search);
-
-#endif

@@ -45,7 +45,7 @@ static struct series *series_find(const struct series_list *list, const struct t
 		if (series->history == change->history && belongs(series, change))
 			return series;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static struct series *series_begin(struct series_list *list, const struct table_change *change)

@@ -1,6 +1,5 @@
 /* series.h - groups the changes that belong together, such as those of a dump that was loaded. One mistake is often many statements. */
-#ifndef SYSTOLE_CLI_FIND_SERIES_H
-#define SYSTOLE_CLI_FIND_SERIES_H
+#pragma once
 
 #include "cli/find/changes.h"
 
@@ -31,5 +30,3 @@ struct series_list {
 
 /* Returns the series that have a wanted change. The collection must be finished. The caller frees the items. */
 struct series_list series_form(const struct collection *collection);
-
-#endif

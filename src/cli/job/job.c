@@ -35,7 +35,7 @@ static uint64_t said_ms;
 
 int job_say(const char *format, ...)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	FORMATTED(text, format);
 	line_print(text);
 	said_ms = clock_now_ms();
@@ -44,7 +44,7 @@ int job_say(const char *format, ...)
 
 void job_progress(const char *format, ...)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	FORMATTED(text, format);
 	if (!clock_left_ms(said_ms + QUIET_MS))
 		job_say("%s", text);
@@ -52,7 +52,7 @@ void job_progress(const char *format, ...)
 
 void job_advise(struct job *job, const char *format, ...)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	FORMATTED(text, format);
 	_cleanup_free_ char *folded = text_fold(text);
 	strbuf_addf(&job->advice, "%s\n", folded);
@@ -157,7 +157,7 @@ int job_begin(struct job *job, unsigned int rules)
 	/* The lock comes first, so that no other command changes what this one sees. */
 	int rc = locks ? lock_take(request->command, rules & JOB_PREEMPTS, &job->err) : 0;
 	bool names = locks ? rules & JOB_PREEMPTS : rules & (JOB_LOCKS | JOB_NAMES_HOLDER);
-	_cleanup_free_ char *holder = names && rc == 0 ? lock_holder() : NULL;
+	_cleanup_free_ char *holder = names && rc == 0 ? lock_holder() : nullptr;
 	if (holder)
 		job_say("Note: %s.%s", holder, locks ? " It begins no step while this command runs." : "");
 	if (rules & JOB_NO_DATABASE)
@@ -205,7 +205,7 @@ static int plan_confirm(struct job *job)
 	_cleanup_free_ char *before = state_digest(job->database);
 	if (!prompt_confirm())
 		return -1;
-	_cleanup_free_ char *after = !job->database || job_refresh(job) ? state_digest(job->database) : NULL;
+	_cleanup_free_ char *after = !job->database || job_refresh(job) ? state_digest(job->database) : nullptr;
 	return str_equal(before, after) ? 0
 					: job_fail(job, "the cluster is no longer as it was when the plan was made. Run the command again");
 }

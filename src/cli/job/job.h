@@ -2,8 +2,7 @@
  *
  * A command calls job_begin(), checks what it needs, lists its steps with job_add(), and calls job_run(), which shows and runs that list.
  * Nothing changes outside of a step. A function that fails returns -1 with the reason in job->err, which job_main() prints. */
-#ifndef SYSTOLE_CLI_JOB_JOB_H
-#define SYSTOLE_CLI_JOB_JOB_H
+#pragma once
 
 #include <stdio.h>
 
@@ -101,5 +100,3 @@ bool name_is_plain(const char *name);
 bool host_is_plain(const char *host);
 /* Returns the known nodes of the other site, without names that mean a node of this one. The caller clears. */
 struct words other_nodes(const struct job *job);
-
-#endif

@@ -26,14 +26,14 @@ static struct cluster_nodes nodes;
  * machine node1, so it is asked only if a database runs in it. */
 static void nodes_read(bool has_database)
 {
-	_cleanup_free_ char *corosync = NULL;
+	_cleanup_free_ char *corosync = nullptr;
 	struct error ignored;
 	uint64_t deadline_ms = clock_now_ms() + ANSWER_MS;
 	if (local || file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &ignored) || !corosync ||
 	    (corosync_facts(corosync).alone && !has_database))
 		return;
 	if (cluster_node_local(&local, &local_id, deadline_ms, &ignored) == 0)
-		(void)cluster_nodes_query(NULL, &nodes, deadline_ms, &ignored);
+		(void)cluster_nodes_query(nullptr, &nodes, deadline_ms, &ignored);
 	cluster_close();
 }
 
@@ -48,17 +48,17 @@ const char *local_node_name(void)
 /* Tells whether a name has an address of this machine. All of 127/8, where Debian puts the host name, counts. */
 static enum tri resolves_here(const char *name)
 {
-	struct addrinfo *found = NULL;
+	struct addrinfo *found = nullptr;
 	struct net_addresses own = {0};
 	enum tri here = TRI_UNKNOWN;
-	if (getaddrinfo(name, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found))
+	if (getaddrinfo(name, nullptr, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found))
 		return here;
 	for (const struct addrinfo *one = found; one && here != TRI_YES; one = one->ai_next) {
 		char text[NI_MAXHOST] = "";
 		struct ip ip;
-		(void)getnameinfo(one->ai_addr, one->ai_addrlen, text, sizeof(text), NULL, 0, NI_NUMERICHOST);
+		(void)getnameinfo(one->ai_addr, one->ai_addrlen, text, sizeof(text), nullptr, 0, NI_NUMERICHOST);
 		text[strcspn(text, "%")] = '\0';
-		if (!ip_parse(text, &ip) || net_addresses(&ip, &own, NULL))
+		if (!ip_parse(text, &ip) || net_addresses(&ip, &own, nullptr))
 			continue;
 		here = tri_of(str_starts(text, "127."));
 		for (size_t i = 0; i < own.count; i++)
@@ -108,9 +108,9 @@ bool node_is_here(const char *node)
 bool hosts_are_same(const char *one, const char *other)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-	struct addrinfo *first = NULL, *second = NULL;
+	struct addrinfo *first = nullptr, *second = nullptr;
 	bool same = strcasecmp(one, other) == 0;
-	if (!same && getaddrinfo(one, NULL, &hints, &first) == 0 && getaddrinfo(other, NULL, &hints, &second) == 0)
+	if (!same && getaddrinfo(one, nullptr, &hints, &first) == 0 && getaddrinfo(other, nullptr, &hints, &second) == 0)
 		for (const struct addrinfo *a = first; a; a = a->ai_next)
 			for (const struct addrinfo *b = second; b; b = b->ai_next)
 				same = same || (a->ai_addrlen == b->ai_addrlen && memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen) == 0);
@@ -141,5 +141,5 @@ char **environment_make(const struct database *database)
 			    *id = str_printf("CRM_meta_on_node_uuid=%llu", (unsigned long long)(local_id ? local_id : 1)),
 			    *instances = str_printf("CRM_meta_clone_max=%llu", (unsigned long long)database->instances);
 	char *meta[] = {node, id, instances, (char *)"CRM_meta_notify=true"}; /* `systole check` has a rule for notify */
-	return parameters_over(database->parameters, &(struct words){meta, ARRAY_LENGTH(meta)}).items;
+	return parameters_over(database->parameters, &(struct words){meta, countof(meta)}).items;
 }

@@ -1,6 +1,5 @@
 /* local_node.h - tells whether a name means this machine. A node's name need not be its host name. */
-#ifndef SYSTOLE_CLI_JOB_LOCAL_NODE_H
-#define SYSTOLE_CLI_JOB_LOCAL_NODE_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -21,5 +20,3 @@ char **environment_make(const struct database *database);
 /* Tells whether this node is the witness of a database. It then has no server, and no credentials with which to ask one. */
 bool witness_is_here(const struct database *database);
 #define RUN_ON_DATABASE_NODE "this node is the witness, and cannot log in to a server. Run this on a database node"
-
-#endif

@@ -24,7 +24,7 @@ static char *own_entry; /* "COMMAND NODE|PID|" */
 /* Asks Corosync who has the lock. Sets *ret_own if this process does, and a NULL *other to a sentence about any other holder. */
 static int holders_read(const char *lock, bool *ret_own, char **other, struct error *err)
 {
-	_cleanup_free_ char *groups = NULL, *line = str_printf("\n%s ", lock);
+	_cleanup_free_ char *groups = nullptr, *line = str_printf("\n%s ", lock);
 	char command[32], node[128], pid[16];
 	if (program_run(
 		&(struct program){
@@ -43,14 +43,14 @@ static int holders_read(const char *lock, bool *ret_own, char **other, struct er
 
 char *lock_holder(void)
 {
-	char *other = NULL;
+	char *other = nullptr;
 	(void)holders_read(LOCK, &(bool){false}, &other, &(struct error){0});
 	return other;
 }
 
 int lock_take(const char *command, bool preempts, struct error *err)
 {
-	_cleanup_free_ char *label = str_printf(LOCK " %s %.90s", command, local_node_name()), *other = NULL;
+	_cleanup_free_ char *label = str_printf(LOCK " %s %.90s", command, local_node_name()), *other = nullptr;
 	bool own = false;
 	if (!own_entry)
 		own_entry = str_printf("%s|%d|", label + strlen(LOCK " "), (int)getpid());
@@ -69,19 +69,19 @@ int lock_take(const char *command, bool preempts, struct error *err)
 
 int backup_lock_take(const char *database, bool automatic, char **ret_automatic)
 {
-	_cleanup_free_ char *lock = str_printf(BACKUP_LOCK, database), *other = NULL,
+	_cleanup_free_ char *lock = str_printf(BACKUP_LOCK, database), *other = nullptr,
 			    *label = str_printf("%s %s %.60s", lock, automatic ? "automatic" : "backup", local_node_name());
 	struct error ignored;
 	if (!own_entry && cluster_group_claim(lock, label, clock_now_ms() + ANSWER_MS, &ignored) == 0)
 		return 0;
 	(void)holders_read(lock, &(bool){false}, &other, &ignored);
-	*ret_automatic = str_starts(other, "systole automatic ") ? str_dup(other + strlen("systole automatic ")) : NULL;
+	*ret_automatic = str_starts(other, "systole automatic ") ? str_dup(other + strlen("systole automatic ")) : nullptr;
 	return -1;
 }
 
 bool backup_lock_is_held(const char *database)
 {
-	_cleanup_free_ char *lock = str_printf(BACKUP_LOCK, database), *other = NULL;
+	_cleanup_free_ char *lock = str_printf(BACKUP_LOCK, database), *other = nullptr;
 	(void)holders_read(lock, &(bool){false}, &other, &(struct error){0});
-	return other != NULL;
+	return other != nullptr;
 }

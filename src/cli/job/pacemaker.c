@@ -46,19 +46,20 @@ int cib_replace(struct job *job, const char *xpath, const char *xml)
 
 int ticket_set(const char *host, const char *ticket, bool granted, struct error *err)
 {
-	return remote_run(host, WORDS("timeout", "20", "crm_ticket", "--ticket", ticket, granted ? "--grant" : "--revoke", "--force"), NULL,
-			  err);
+	return remote_run(host, WORDS("timeout", "20", "crm_ticket", "--ticket", ticket, granted ? "--grant" : "--revoke", "--force"),
+			  nullptr, err);
 }
 
 int ticket_move(const char *host, const char *ticket, bool granted, struct error *err)
 {
 	const char *const *raise = WORDS("timeout", "20", "cibadmin", "--modify", "--xml-text", "<cib admin_epoch=\"admin_epoch++\"/>");
-	return remote_run(host, raise, NULL, err) ? -1 : ticket_set(host, ticket, granted, err);
+	return remote_run(host, raise, nullptr, err) ? -1 : ticket_set(host, ticket, granted, err);
 }
 
 int ticket_forget(const char *host, const char *ticket, struct error *err)
 {
-	return remote_run(host, WORDS("timeout", "20", "crm_ticket", "--ticket", ticket, "--delete-attr", "granted", "--force"), NULL, err);
+	return remote_run(host, WORDS("timeout", "20", "crm_ticket", "--ticket", ticket, "--delete-attr", "granted", "--force"), nullptr,
+			  err);
 }
 
 int resources_modify(struct job *job, const char *xml)
@@ -96,7 +97,8 @@ int location_add(struct job *job, const char *id, const char *attributes, const 
 int property_put(struct job *job, const char *set, const char *name, const char *value)
 {
 	return program_call(
-	    WORDS("crm_attribute", "--type", "crm_config", "--name", name, "--update", value, set ? "--set-name" : NULL, set), &job->err);
+	    WORDS("crm_attribute", "--type", "crm_config", "--name", name, "--update", value, set ? "--set-name" : nullptr, set),
+	    &job->err);
 }
 
 int configuration_add(struct job *job, const char *xml)
@@ -136,7 +138,7 @@ int server_ban(struct job *job, const char *node)
 int server_unban(struct job *job)
 {
 	_cleanup_free_ char *id = str_printf(RESTART_ID "%s", job->database->name);
-	return constraints_delete(job, id, NULL);
+	return constraints_delete(job, id, nullptr);
 }
 
 /* Appends NAME=VALUE as an nvpair of the set with that id. A pair that the set has already keeps its id. */
@@ -199,7 +201,7 @@ int meta_set(struct job *job, const char *name, const char *value)
 {
 	return resource_call(
 	    job, job->database->clone,
-	    WORDS("--meta", value ? "--set-parameter" : "--delete-parameter", name, value ? "--parameter-value" : NULL, value));
+	    WORDS("--meta", value ? "--set-parameter" : "--delete-parameter", name, value ? "--parameter-value" : nullptr, value));
 }
 
 int node_attribute_put(struct job *job, const char *node, const char *suffix, const char *value, enum lifetime lifetime)
@@ -251,15 +253,15 @@ static bool cached_node_is_gone(const char *line, char name[static 256])
  * name of such a one would never join. */
 static int removed_nodes_purge(struct job *job)
 {
-	_cleanup_free_ char *corosync = NULL, *known = NULL;
+	_cleanup_free_ char *corosync = nullptr, *known = nullptr;
 	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err))
 		return -1;
 	for (struct wait wait = {.limit_ms = 3 * WAIT_SOON_MS, .every_ms = 100}; wait_more(&wait);) {
-		char name[256], *rest = NULL;
+		char name[256], *rest = nullptr;
 		bool stale = false;
 		if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
 			return -1;
-		for (char *line = strtok_r(known, "\n", &rest); line && !stale; line = strtok_r(NULL, "\n", &rest))
+		for (char *line = strtok_r(known, "\n", &rest); line && !stale; line = strtok_r(nullptr, "\n", &rest))
 			stale = cached_node_is_gone(line, name) && !corosync_lists(corosync, name);
 		if (!stale || !corosync_lists(corosync, local_node_name())) /* a file without names proves nothing */
 			return 0;
@@ -293,13 +295,13 @@ int node_enlist(struct job *job, const char *name, char *const *links)
 int node_delist(struct job *job, const char *name)
 {
 	const struct node_view *node = database_node(job->database, name);
-	return program_call(WORDS("pcs", "cluster", "node", "remove", name, node && node->online ? NULL : "--skip-offline", "--force"),
+	return program_call(WORDS("pcs", "cluster", "node", "remove", name, node && node->online ? nullptr : "--skip-offline", "--force"),
 			    &job->err);
 }
 
 int node_uncluster(struct job *job, const char *name)
 {
-	return remote_run(name, WORDS("pcs", "cluster", "destroy"), NULL, &job->err);
+	return remote_run(name, WORDS("pcs", "cluster", "destroy"), nullptr, &job->err);
 }
 
 int corosync_distribute(struct job *job, const char *text)
@@ -309,9 +311,9 @@ int corosync_distribute(struct job *job, const char *text)
 	const char *const *call = WORDS("corosync_put", text);
 	words_add(&nodes, names);
 	for (size_t i = 0; i < nodes.count; i++)
-		if (!node_is_here(nodes.items[i]) && remote_run(nodes.items[i], call, NULL, &job->err))
+		if (!node_is_here(nodes.items[i]) && remote_run(nodes.items[i], call, nullptr, &job->err))
 			return -1;
-	if (remote_run(local_node_name(), call, NULL, &job->err))
+	if (remote_run(local_node_name(), call, nullptr, &job->err))
 		return -1;
 	return program_call(WORDS("corosync-cfgtool", "-R"), &job->err);
 }

@@ -1,6 +1,5 @@
 /* pacemaker.h - the door through which commands change Pacemaker's configuration of the job's database. */
-#ifndef SYSTOLE_CLI_JOB_PACEMAKER_H
-#define SYSTOLE_CLI_JOB_PACEMAKER_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "io/cluster.h"
@@ -47,11 +46,11 @@ int stop_failure_ignore(struct job *job);
 /* Deletes the fencing device whose id is the step's data. */
 int device_delete(const struct job_step *step);
 /* Grants or revokes a ticket in the cluster of that host. Destructive: Pacemaker demotes a primary without its ticket. */
-int ticket_set(const char *host, const char *ticket, bool granted, struct error *err);
+[[nodiscard]] int ticket_set(const char *host, const char *ticket, bool granted, struct error *err);
 /* Does the same in a cluster with quorum, and first raises admin_epoch, so that no absent node's CIB undoes it. */
-int ticket_move(const char *host, const char *ticket, bool granted, struct error *err);
+[[nodiscard]] int ticket_move(const char *host, const char *ticket, bool granted, struct error *err);
 /* Makes the cluster of that host forget that the ticket was revoked. */
-int ticket_forget(const char *host, const char *ticket, struct error *err);
+[[nodiscard]] int ticket_forget(const char *host, const char *ticket, struct error *err);
 /* Replaces the element of the CIB that the XPath finds, and fails if it finds none. Pacemaker tests and writes in one step. */
 int cib_replace(struct job *job, const char *xpath, const char *xml);
 /* The command with which an administrator adds troubles to an alert. It takes the alert's id twice, and then the resource twice. */
@@ -63,9 +62,9 @@ int resources_modify(struct job *job, const char *xml);
 /* Deletes the element that has the name and id of this XML. A missing one is no error. */
 int element_delete(struct job *job, const char *xml);
 /* Runs one of the commands that `systole setup` prints, with this input or none. */
-int command_line_apply(const struct command_line *line, const char *input, struct error *err);
+[[nodiscard]] int command_line_apply(const struct command_line *line, const char *input, struct error *err);
 /* Logs pcs in on the hosts. It tries for a minute, because their pcsd may be starting. */
-int hosts_authorize(const struct words *hosts, const char *password, struct error *err);
+[[nodiscard]] int hosts_authorize(const struct words *hosts, const char *password, struct error *err);
 /* Adds a machine to corosync.conf. `links` has its address, or NULL, for each of COROSYNC_LINKS. */
 int node_enlist(struct job *job, const char *name, char *const *links);
 /* Removes a node from corosync.conf, also if it is offline. If two nodes are left, pcs gives them two_node. */
@@ -83,5 +82,3 @@ int pacemaker_settle(struct job *job, const char *timeout);
 /* Waits up to five seconds until Pacemaker has finished reloading a parameter. Until then it takes the primary for a replica, and would promote
  * another node without a demotion, which is a failover. */
 void reload_wait(struct job *job);
-
-#endif

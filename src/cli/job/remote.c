@@ -54,7 +54,7 @@ bool remote_is_allowed(const char *host)
 static const struct passwd *sudo_caller(void)
 {
 	uid_t uid = (uid_t)number_or(getenv("SUDO_UID"), 0);
-	return uid ? getpwuid(uid) : NULL;
+	return uid ? getpwuid(uid) : nullptr;
 }
 
 /* Returns the way to log in that has worked for the host, or LOGIN_WAYS. */
@@ -68,7 +68,7 @@ static enum login login_known(const char *host)
 
 static int ssh_run(const char *host, enum login login, const char *command, struct program program, struct error *err)
 {
-	const struct passwd *caller = login == LOGIN_SUDO_CALLER ? sudo_caller() : NULL;
+	const struct passwd *caller = login == LOGIN_SUDO_CALLER ? sudo_caller() : nullptr;
 	const char *user = login == LOGIN_ROOT ? "root" : ssh_user, *socket = getenv("SSH_AUTH_SOCK");
 	_cleanup_free_ char *home = str_printf("HOME=%s", caller ? caller->pw_dir : "/root"),
 			    *agent = str_printf("SSH_AUTH_SOCK=%s", OR_EMPTY(socket)),
@@ -110,7 +110,7 @@ static int login_run(const char *host, struct program program, struct error *err
 	enum login known = login_known(host);
 	for (enum login login = 0; login < LOGIN_WAYS; login++) {
 		struct error why = {.sentence = "the account runs no commands"};
-		_cleanup_(secret_free) char *errors = NULL;
+		_cleanup_(secret_free) char *errors = nullptr;
 		program.ret_errors = &errors;
 		bool pointless = login == LOGIN_ROOT ? ssh_user || last_failure->bars_root : login == LOGIN_SUDO_CALLER && !sudo_caller();
 		if (known < LOGIN_WAYS ? login != known : pointless)
@@ -162,14 +162,14 @@ static int script_run(const char *host, const char *const *call, uint64_t limit_
 
 int remote_run(const char *host, const char *const *call, char **ret_output, struct error *err)
 {
-	_cleanup_(secret_free) char *ignored = NULL;
+	_cleanup_(secret_free) char *ignored = nullptr;
 	return script_run(host, call, 0, ret_output ? ret_output : &ignored, err);
 }
 
 int remote_run_each(const struct words *hosts, const char *const *call, struct error *err)
 {
 	for (size_t i = 0; i < hosts->count; i++)
-		if (remote_run(hosts->items[i], call, NULL, err))
+		if (remote_run(hosts->items[i], call, nullptr, err))
 			return -1;
 	return 0;
 }
@@ -181,7 +181,7 @@ int remote_ask_long(const char *host, const char *const *call, char **ret_output
 
 int remote_run_long(const char *host, const char *const *call, struct error *err)
 {
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = nullptr;
 	int rc = script_run(host, call, LONG_MS, &output, err);
 	fputs(OR_EMPTY(output), stdout);
 	return rc;

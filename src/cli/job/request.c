@@ -12,13 +12,13 @@ bool request_selects(const struct request *request, const struct database *datab
 
 struct database *request_database(const struct request *request, struct overview *overview)
 {
-	struct database *found = NULL;
+	struct database *found = nullptr;
 	for (size_t i = 0; i < overview->count; i++) {
 		if (!request_selects(request, &overview->databases[i]))
 			continue;
 		if (found) {
 			fputs("There are several databases: name one with --database.\n", stderr);
-			return NULL;
+			return nullptr;
 		}
 		found = &overview->databases[i];
 	}

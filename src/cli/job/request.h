@@ -1,6 +1,5 @@
 /* request.h - the parsed command line. The table of commands says which option or operand fills each field. */
-#ifndef SYSTOLE_CLI_JOB_REQUEST_H
-#define SYSTOLE_CLI_JOB_REQUEST_H
+#pragma once
 
 #include "cli/view/overview.h"
 #include "core/setup/setup.h"
@@ -31,5 +30,3 @@ struct database *request_database(const struct request *request, struct overview
 /* Asks the cluster for an overview. If that fails, it prints why and what this node has stored, and returns -1. A command that
  * only reads an archive or a backup gets offline_overview() instead. */
 int request_gather(const struct request *request, struct overview *ret);
-
-#endif

@@ -17,7 +17,7 @@ char *secret_make(void)
 	if (getrandom(numbers, sizeof(numbers), 0) != (ssize_t)sizeof(numbers))
 		abort();
 	for (size_t i = 0; i < SECRET_LENGTH; i++) {
-		const char *class = classes[i % ARRAY_LENGTH(classes)];
+		const char *class = classes[i % countof(classes)];
 		text[i] = class[numbers[i] % strlen(class)];
 	}
 	explicit_bzero(numbers, sizeof(numbers));

@@ -33,7 +33,7 @@ void signals_set(enum signal_mode mode, const char *message)
 	owner = getpid();
 	if (message)
 		snprintf(last_words, sizeof(last_words), "\n%s\n", message);
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+	for (size_t i = 0; i < countof(numbers); i++)
 		signal(numbers[i], mode == SIGNALS_IGNORE || (nohup && numbers[i] == SIGHUP) ? SIG_IGN : signal_handle);
 	signal(SIGPIPE, SIG_IGN);
 }

@@ -1,8 +1,5 @@
 /* signals.h - what Ctrl-C, SIGTERM and a lost terminal do to a command. */
-#ifndef SYSTOLE_CLI_JOB_SIGNALS_H
-#define SYSTOLE_CLI_JOB_SIGNALS_H
-
-#include <stdbool.h>
+#pragma once
 
 enum signal_mode {
 	SIGNALS_END,	/* print the message, and end the process */
@@ -16,5 +13,3 @@ void signals_set(enum signal_mode mode, const char *message);
 bool signals_cancelled(void);
 /* Makes the process print the message and exit with status 2 after that many seconds. It shares one message with signals_set(). */
 void signals_time_limit(unsigned int seconds, const char *message);
-
-#endif

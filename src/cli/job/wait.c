@@ -49,12 +49,12 @@ static bool is_at_work(const struct node_view *node)
 
 int job_wait(struct job *job, const char *name, job_why_not *why_not, uint64_t limit_ms)
 {
-	_cleanup_free_ char *shown = NULL;
+	_cleanup_free_ char *shown = nullptr;
 	struct failed_starts starts = {0};
 	uint64_t quiet_ms = job->request->verbose ? 0 : clock_now_ms() + QUIET_MS;
 	for (struct wait wait = {.limit_ms = limit_ms}; wait_more(&wait);) {
 		bool answers = job_refresh(job);
-		const struct node_view *node = answers && name ? database_node(job->database, name) : NULL;
+		const struct node_view *node = answers && name ? database_node(job->database, name) : nullptr;
 		_cleanup_free_ char *why = node || (answers && !name) ? why_not(job, node) : str_dup("Pacemaker reports nothing about it");
 		if (!why)
 			return 0;
@@ -76,7 +76,7 @@ bool node_is_troubled(const struct node_view *node)
 	static const enum reason harmless[] = {
 	    REASON_CERTIFICATE,	       REASON_ARCHIVE_LATE,	REASON_ARCHIVE_WITHOUT_BACKUP, REASON_KILL_PLUGIN_MISSING,
 	    REASON_EVENTS_NOT_RUNNING, REASON_REHEARSAL_FAILED, REASON_BACKUP_REHEARSAL_FAILED};
-	for (size_t i = 0; i < ARRAY_LENGTH(harmless); i++)
+	for (size_t i = 0; i < countof(harmless); i++)
 		if (node->trouble_id == harmless[i])
 			return false;
 	return !str_empty(node->trouble);
@@ -100,14 +100,14 @@ char *why_not_in_sync(const struct job *job, const struct node_view *node)
 	if (node->unfit_id == REASON_PRIMARY_RAN_ALONE && node_receives(job->database, node))
 		return str_dup("the primary does not wait for it yet");
 	if (node_is_witness(node))
-		return runs && node->published.role == ROLE_WITNESS ? NULL : node_state(node);
+		return runs && node->published.role == ROLE_WITNESS ? nullptr : node_state(node);
 	bool non_voting = runs && node->published.role == ROLE_LEAF && node->state == NODE_NON_VOTING;
 	bool follows_site = database_is_standby(job->database) && node_follows_site(node) && node->published.worker != TRI_YES;
 	bool follows_old_primary =
 	    runs && job->database->adopting && node->state == NODE_FOLLOWS_OLD_PRIMARY && node->published.worker != TRI_YES;
 	if (non_voting || follows_site || follows_old_primary || node == database_primary(job->database) ||
 	    node_receives(job->database, node))
-		return NULL;
+		return nullptr;
 	return runs && !node->standby && node->published.worker != TRI_YES ? str_dup("it does not replicate yet") : node_state(node);
 }
 
@@ -116,27 +116,25 @@ char *why_not_stoppable(const struct job *job, const struct node_view *node)
 	enum tri may;
 	/* There is no failover before an adoption is finished, and the old primary has all data. */
 	if (job->database->adopting && job->database->old_position && !database_primary(job->database))
-		return NULL;
+		return nullptr;
 	bool machine_goes = job->request->reboot || str_equal(job->request->command, "remove");
 	_cleanup_free_ char *answer = machine_goes ? node_stop_verdict(&job->overview, job->database, node, &may)
 						   : server_stop_verdict(&job->overview, job->database, node, &may);
 	return may == TRI_YES || (node->stopped && str_equal(node->name, job->database->restarting_node))
-		   ? NULL
+		   ? nullptr
 		   : str_printf("may it stop? %s", answer);
 }
 
-char *why_not_started(const struct job *job, const struct node_view *node)
+char *why_not_started(const struct job *, const struct node_view *node)
 {
-	(void)job;
 	/* The published role may be from before its stop. */
 	bool has_started = !node->stopped && !node->starting && node->published.role != ROLE_UNKNOWN;
-	return node->failure || has_started ? NULL : str_dup("its server is starting");
+	return node->failure || has_started ? nullptr : str_dup("its server is starting");
 }
 
-char *why_not_stopped(const struct job *job, const struct node_view *node)
+char *why_not_stopped(const struct job *, const struct node_view *node)
 {
-	(void)job;
-	return node->stopped ? NULL : str_dup("its server is stopping");
+	return node->stopped ? nullptr : str_dup("its server is stopping");
 }
 
 char *why_not_reachable(const struct job *job, const struct node_view *node)
@@ -146,8 +144,7 @@ char *why_not_reachable(const struct job *job, const struct node_view *node)
 	return why ? why : why_not_announced(job->database, node);
 }
 
-char *why_not_online(const struct job *job, const struct node_view *node)
+char *why_not_online(const struct job *, const struct node_view *node)
 {
-	(void)job;
-	return node->online ? NULL : str_dup("its Pacemaker has not joined the cluster");
+	return node->online ? nullptr : str_dup("its Pacemaker has not joined the cluster");
 }

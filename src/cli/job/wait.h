@@ -1,6 +1,5 @@
 /* wait.h - how commands wait, and the states of a node that they wait for. */
-#ifndef SYSTOLE_CLI_JOB_WAIT_H
-#define SYSTOLE_CLI_JOB_WAIT_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -38,5 +37,3 @@ job_why_not why_not_stopped;
 job_why_not why_not_online;
 /* Returns NULL once the primary has its addresses and its on_role_change has succeeded, else what is awaited. It needs no node. */
 job_why_not why_not_reachable;
-
-#endif

@@ -96,7 +96,7 @@ struct libscols_table *history_rebuilds_table(void)
 		abort();
 	scols_table_enable_json(table, 1);
 	scols_table_set_name(table, "rebuilds");
-	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++)
+	for (size_t i = 0; i < countof(texts); i++)
 		scols_table_new_column(table, texts[i], 0, 0);
 	scols_column_set_json_type(scols_table_new_column(table, "kept_bytes", 0, 0), SCOLS_JSON_NUMBER);
 	return table;
@@ -112,8 +112,8 @@ void history_rebuilds_add(struct libscols_table *table, const struct database *d
 		strftime(at, sizeof(at), "%Y-%m-%dT%H:%M:%SZ", &parts);
 		_cleanup_free_ char *bytes = str_printf("%llu", (unsigned long long)row->bytes);
 		const char *const data[] = {database->name, at, row->node, row->cause, row->kept ? row->kept : "", bytes};
-		struct libscols_line *line = scols_table_new_line(table, NULL);
-		for (size_t i = 0; line && i < ARRAY_LENGTH(data); i++)
+		struct libscols_line *line = scols_table_new_line(table, nullptr);
+		for (size_t i = 0; line && i < countof(data); i++)
 			scols_line_set_data(line, i, data[i]);
 	}
 }

@@ -1,6 +1,5 @@
 /* history_rebuilds.h - the rebuilds in `systole history`. Each node publishes its own, because no replica writes to the database. */
-#ifndef SYSTOLE_CLI_KEPT_HISTORY_REBUILDS_H
-#define SYSTOLE_CLI_KEPT_HISTORY_REBUILDS_H
+#pragma once
 
 #include <libsmartcols.h>
 
@@ -11,5 +10,3 @@ void history_rebuilds_print(const struct database *database);
 /* Returns the table "rebuilds" of the JSON. The caller unrefs it. */
 struct libscols_table *history_rebuilds_table(void);
 void history_rebuilds_add(struct libscols_table *table, const struct database *database);
-
-#endif

@@ -58,7 +58,7 @@ char *kept_messages(const struct database *database, const struct node_view *nod
 				    *remove = kept_remove_command(kept);
 		strbuf_addf(&out, "%s%s. To look at it: %s. To remove it: %s", out.length ? "\n" : "", message, look, remove);
 	}
-	return list.count ? strbuf_take(&out) : NULL;
+	return list.count ? strbuf_take(&out) : nullptr;
 }
 
 /* How a node's rows differ from the primary's. */
@@ -77,10 +77,10 @@ static void difference_clear(struct difference *difference)
 static char *row_error(const struct node_view *node)
 {
 	static const char *const errors[] = {"error 1062: ", "error 1032: "};
-	for (size_t i = 0; node->trouble && i < ARRAY_LENGTH(errors); i++)
+	for (size_t i = 0; node->trouble && i < countof(errors); i++)
 		if (strstr(node->trouble, errors[i]))
 			return divergence_error_summary(strstr(node->trouble, errors[i]));
-	return NULL;
+	return nullptr;
 }
 
 /* Finds a node's difference in its present error, or else in its last rebuild, as long as that one's data is kept. */
@@ -119,7 +119,7 @@ static char *doubt_of(const struct database *database, const struct difference *
 		if (causes_match(its.cause, difference->cause))
 			alike++;
 		else if (could_contradict(node, difference, database))
-			return NULL;
+			return nullptr;
 	}
 	return str_printf("%s, so the primary may be the wrong one, and may lack rows: %s. See \"Kept data\" in the guide.",
 			  alike > 1 ? "All replicas have failed alike" : "No other replica shows which data is right", difference->cause);
@@ -127,7 +127,7 @@ static char *doubt_of(const struct database *database, const struct difference *
 
 char *kept_primary_doubt(const struct database *database)
 {
-	char *doubt = NULL;
+	char *doubt = nullptr;
 	for (size_t i = 0; !doubt && i < database->count; i++) {
 		_cleanup_(difference_clear) struct difference difference = difference_find(&database->nodes[i]);
 		if (difference.cause)

@@ -1,6 +1,5 @@
 /* kept.h - what people are told of the data that nodes keep for them to look at. It reads only the overview. */
-#ifndef SYSTOLE_CLI_KEPT_KEPT_H
-#define SYSTOLE_CLI_KEPT_KEPT_H
+#pragma once
 
 #include <stdint.h>
 
@@ -20,5 +19,3 @@ char *kept_remove_command(const struct kept *kept);
 char *kept_messages(const struct database *database, const struct node_view *node);
 /* Returns a warning if the rows of all replicas differ from the primary's in the same way, or NULL. The caller frees. */
 char *kept_primary_doubt(const struct database *database);
-
-#endif

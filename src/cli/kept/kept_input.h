@@ -1,8 +1,6 @@
 /* kept_input.h - takes the old data that a node has kept in the place of a backup. It only reads that directory. */
-#ifndef SYSTOLE_CLI_KEPT_KEPT_INPUT_H
-#define SYSTOLE_CLI_KEPT_KEPT_INPUT_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -12,8 +10,6 @@
 bool kept_input_is_named(const struct request *request);
 /* Checks that it is a data directory which no server uses, and that it goes beside the cluster: as a node's data, it would bring back the
  * difference for which it was replaced. */
-int kept_input_open(const struct job *job, uint64_t *ret_bytes, struct error *err);
+[[nodiscard]] int kept_input_open(const struct job *job, uint64_t *ret_bytes, struct error *err);
 /* Copies it into `data`, for the server's user. */
-int kept_input_copy(const struct job *job, const char *data, uid_t uid, gid_t gid, struct error *err);
-
-#endif
+[[nodiscard]] int kept_input_copy(const struct job *job, const char *data, uid_t uid, gid_t gid, struct error *err);

@@ -47,7 +47,7 @@ static const regex_t *pattern_compiled(const char *pattern)
 /* Tells whether a pattern matches the whole text, as Prometheus's =~ does. */
 static bool matches(const char *pattern, const char *text)
 {
-	return regexec(pattern_compiled(pattern), text, 0, NULL, 0) == 0;
+	return regexec(pattern_compiled(pattern), text, 0, nullptr, 0) == 0;
 }
 
 static bool state_matches(const char *pattern, const struct node_view *node)
@@ -335,7 +335,7 @@ void alerts_find(const struct overview *overview, const struct database *databas
 	for (const struct alert_rule *rule = alert_rules; rule->name; rule++) {
 		size_t subjects = rule->of_node ? database->count : 1;
 		for (size_t i = 0; rule->holds && i < subjects; i++) {
-			const struct alert_subject subject = {overview, database, rule->of_node ? &database->nodes[i] : NULL, now_s};
+			const struct alert_subject subject = {overview, database, rule->of_node ? &database->nodes[i] : nullptr, now_s};
 			if (rule->holds(rule, &subject))
 				found(data, rule, &subject);
 		}

@@ -1,9 +1,7 @@
 /* alert_table.h - the alert rules. doc/examples/alerts.yml is generated from this table, and the notifications go by it too.
  * Each row has its condition twice: for Prometheus, and as a function of the same metrics. tests/cluster/alerts compares the two. Pure. */
-#ifndef SYSTOLE_CLI_METRICS_ALERT_TABLE_H
-#define SYSTOLE_CLI_METRICS_ALERT_TABLE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cli/metrics/metrics.h"
@@ -69,5 +67,3 @@ void alerts_find(const struct overview *overview, const struct database *databas
 /* Tells whether the subject is a node that reports a full disk. */
 bool alert_is_of_full_disk(const struct alert_subject *subject);
 uint64_t alert_wait_ms(const struct alert_rule *rule);
-
-#endif

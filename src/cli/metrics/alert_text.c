@@ -15,7 +15,7 @@ static void expression_add(struct strbuf *out, const char *expression)
 	}
 	_cleanup_free_ char *lines = str_dup(expression);
 	strbuf_add(out, "        expr: >\n");
-	for (char *rest = NULL, *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+	for (char *rest = nullptr, *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(nullptr, "\n", &rest))
 		strbuf_addf(out, "          %s\n", line);
 }
 

@@ -1,6 +1,5 @@
 /* alert_text.h - the alert rules as texts: the file for Prometheus, a metric, and sentences for people. Pure. The caller frees each. */
-#ifndef SYSTOLE_CLI_METRICS_ALERT_TEXT_H
-#define SYSTOLE_CLI_METRICS_ALERT_TEXT_H
+#pragma once
 
 #include "cli/metrics/alert_table.h"
 
@@ -12,5 +11,3 @@ char *alert_rules_file(void);
 char *alerts_metric_text(const struct overview *overview, const char *name, uint64_t now_s);
 /* Returns a rule's summary as Prometheus would write it. `here` is this node's name. */
 char *alert_summary(const struct alert_rule *rule, const struct alert_subject *subject, const char *here);
-
-#endif

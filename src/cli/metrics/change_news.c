@@ -22,7 +22,7 @@ char *told_change_format(const struct told_change *told)
 
 void told_change_merge(const char *text, struct told_change *told)
 {
-	const char *at = text ? strstr(text, WORD) : NULL;
+	const char *at = text ? strstr(text, WORD) : nullptr;
 	struct told_change found;
 	if (!at)
 		return;
@@ -74,7 +74,7 @@ const struct change *change_due(const struct history *history, const struct told
 	size_t index = first_untold(history, told);
 	while (index < history->count && (uint64_t)history->items[index].at + NEWS_S < now_s)
 		index++;
-	return index < history->count && is_complete(history, index, now_s) ? &history->items[index] : NULL;
+	return index < history->count && is_complete(history, index, now_s) ? &history->items[index] : nullptr;
 }
 
 static enum gravity gravity_of(const struct change *change)

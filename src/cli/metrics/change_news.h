@@ -1,8 +1,7 @@
 /* change_news.h - decides which changes of the primary a person has yet to be told of, and words the message. Pure.
  *
  * Every node reads the same history. They share the last change that was told, so whichever node is first and can send tells the next. */
-#ifndef SYSTOLE_CLI_METRICS_CHANGE_NEWS_H
-#define SYSTOLE_CLI_METRICS_CHANGE_NEWS_H
+#pragma once
 
 #include "cli/metrics/troubles.h"
 #include "core/report/history.h"
@@ -26,5 +25,3 @@ void told_change_advance(struct told_change *told, const struct change *change);
 const struct change *change_due(const struct history *history, const struct told_change *told, uint64_t now_s);
 /* Returns a subject, an empty line and the text. The caller frees. */
 char *message_of_change(const struct change *change, const struct trouble_look *look);
-
-#endif

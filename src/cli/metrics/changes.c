@@ -12,7 +12,7 @@ static const char *const kind_names[] = {[CHANGE_OTHER] = "other", [CHANGE_FAILO
 static void series_add(struct strbuf *out, const char *name, const struct overview *overview, const struct database *database,
 		       const struct change *change)
 {
-	metric_series_begin(out, name, overview, database, NULL);
+	metric_series_begin(out, name, overview, database, nullptr);
 	strbuf_addf(out, ",epoch=\"%llu\",kind=\"%s\",", (unsigned long long)change->epoch, kind_names[change_kind(change)]);
 	metric_label_add(out, "to", change->to);
 	strbuf_add(out, "} ");

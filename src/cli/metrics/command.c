@@ -30,8 +30,8 @@ static void finding_count(void *data, const struct finding *finding)
 
 static void databases_measure(const struct request *request, struct overview *overview, struct history *histories)
 {
-	_cleanup_free_ char *holder = lock_holder(), *corosync = NULL;
-	(void)file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, NULL);
+	_cleanup_free_ char *holder = lock_holder(), *corosync = nullptr;
+	(void)file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, nullptr);
 	for (struct database *database = overview->databases; database < overview->databases + overview->count; database++) {
 		if (!request_selects(request, database))
 			continue;
@@ -73,13 +73,13 @@ int metrics_command(const struct request *request)
 	bool answers = overview_gather(request->database, &overview, &err) == 0;
 	overview_confirm(&overview);
 	struct history *histories = mem_alloc((overview.count + 1) * sizeof(*histories));
-	_cleanup_free_ char *text = answers ? metrics_measure(request, &overview, histories) : metrics_text(NULL, request->database);
+	_cleanup_free_ char *text = answers ? metrics_measure(request, &overview, histories) : metrics_text(nullptr, request->database);
 	if (!answers)
 		fprintf(stderr, "%s\n", err.sentence);
 	bool failed = metrics_write(request->file, text) != 0;
 	if (request->notify && lock < 0)
 		fputs("No notifications were looked for: another `systole metrics --notify` runs here, or this is not root.\n", stderr);
-	if (request->notify && (lock < 0 || troubles_notify(request, answers ? &overview : NULL, histories)))
+	if (request->notify && (lock < 0 || troubles_notify(request, answers ? &overview : nullptr, histories)))
 		failed = true;
 	for (size_t i = 0; i < overview.count; i++)
 		history_clear(&histories[i]);

@@ -1,10 +1,8 @@
 /* lag.h - turns a replica's lag in transactions into seconds, from earlier positions of its source. Pure.
  *
  * The server's own figure will not do: it is NULL for a stopped applier, and 0 for a receiver whose packets are dropped. */
-#ifndef SYSTOLE_CLI_VIEW_LAG_H
-#define SYSTOLE_CLI_VIEW_LAG_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -28,5 +26,3 @@ char *lag_samples_format(const struct lag_samples *samples);
 /* Estimates the age, at the newest sample, of the oldest transaction that a replica lacks. `applied` is how many of the source's
  * transactions it has. Returns false if no two samples enclose that transaction closely enough. */
 bool lag_estimate_ms(const struct lag_samples *samples, uint64_t applied, uint64_t *ret_ms);
-
-#endif

@@ -59,7 +59,7 @@ static bool lags_measure(struct context *ctx, struct database *database, struct 
 		if (node == database_primary(database) || !node->online || node->stopped || (again && !node->lag_transactions.value))
 			continue;
 		_cleanup_gtid_ struct gtid_set *position =
-		    clock_left_ms(ctx->deadline_ms) ? position_take(ctx, server_open(ctx, node)) : NULL;
+		    clock_left_ms(ctx->deadline_ms) ? position_take(ctx, server_open(ctx, node)) : nullptr;
 		uint64_t missing = gtid_set_missing_count(source, position);
 		if (missing > all)
 			continue;
@@ -74,7 +74,7 @@ static bool lags_measure(struct context *ctx, struct database *database, struct 
 static void changes_count(struct context *ctx, struct database *database, struct history *history)
 {
 	struct error ignored;
-	struct sql *sql = database_primary(database) ? server_open(ctx, database_primary(database)) : NULL;
+	struct sql *sql = database_primary(database) ? server_open(ctx, database_primary(database)) : nullptr;
 	if (sql && history_read(ctx, sql, history, &ignored) == 0) {
 		database->failovers = (struct measure){true, history_count(history, CHANGE_FAILOVER)};
 		database->switchovers = (struct measure){true, history_count(history, CHANGE_SWITCHOVER)};

@@ -58,7 +58,7 @@ static const struct {
     [METRIC_DAMAGED] = {"systole_damaged", "Whether a page of the node is damaged.", true},
     [METRIC_FILES_LEFT_OUT] = {"systole_files_left_out", "How many files the node's last page check has skipped.", true},
 };
-_Static_assert(ARRAY_LENGTH(metrics) == METRIC_COUNT, "every metric has a row");
+static_assert(countof(metrics) == METRIC_COUNT, "every metric has a row");
 
 static uint64_t delay_s(const struct overview *overview, const struct database *database, const struct node_view *node)
 {
@@ -119,7 +119,7 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 	case METRIC_TROUBLE:
 		return !str_empty(node->trouble) || node->failure;
 	case METRIC_STALLED:
-		return node->stall != NULL;
+		return node->stall != nullptr;
 	case METRIC_SLOWED:
 		return !str_empty(node->throttled);
 	case METRIC_CERTIFICATE:
@@ -248,7 +248,7 @@ char *metrics_text(const struct overview *overview, const char *name)
 {
 	struct strbuf out = {0};
 	strbuf_addf(&out, "# HELP systole_up Whether Pacemaker answers on this node.\n# TYPE systole_up gauge\nsystole_up %d\n",
-		    overview != NULL);
+		    overview != nullptr);
 	for (enum metric metric = 0; overview && metric < METRIC_COUNT; metric++) {
 		strbuf_addf(&out, "# HELP %s %s\n# TYPE %s %s\n", metrics[metric].name, metrics[metric].help, metrics[metric].name,
 			    strstr(metrics[metric].name, "_total") ? "counter" : "gauge");
@@ -257,7 +257,7 @@ char *metrics_text(const struct overview *overview, const char *name)
 			if (!metrics_include(name, database))
 				continue;
 			if (!metrics[metric].of_node)
-				sample_add(&out, metric, overview, database, NULL, REASON_NONE);
+				sample_add(&out, metric, overview, database, nullptr, REASON_NONE);
 			for (size_t n = 0; n < database->count && metrics[metric].of_node; n++)
 				node_samples_add(&out, metric, overview, database, &database->nodes[n]);
 		}

@@ -1,6 +1,5 @@
 /* metrics.h - the overview as metrics for the textfile collector of Prometheus's node_exporter. Pure. */
-#ifndef SYSTOLE_CLI_METRICS_METRICS_H
-#define SYSTOLE_CLI_METRICS_METRICS_H
+#pragma once
 
 #include "base/str.h"
 #include "cli/view/overview.h"
@@ -58,5 +57,3 @@ void metric_series_begin(struct strbuf *out, const char *name, const struct over
 			 const struct node_view *node);
 /* Appends name="value", with quotes and backslashes escaped. Names and states have no other character that needs an escape. */
 void metric_label_add(struct strbuf *out, const char *name, const char *value);
-
-#endif

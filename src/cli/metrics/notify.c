@@ -120,7 +120,7 @@ static bool message_send(struct notifier *notifier, enum news news, char *messag
 static const struct change *next_change(const struct notifier *notifier)
 {
 	bool is_wanted = notifier->told.at_s && recipients_get(&notifier->recipients, NEWS_CHANGE);
-	return is_wanted ? change_due(notifier->history, &notifier->told, notifier->look.now_s) : NULL;
+	return is_wanted ? change_due(notifier->history, &notifier->told, notifier->look.now_s) : nullptr;
 }
 
 static void changes_send(struct notifier *notifier)
@@ -145,7 +145,7 @@ static void troubles_send(struct notifier *notifier)
 static void outcome_store(const struct notifier *notifier)
 {
 	_cleanup_free_ char *path = str_printf(UNSENT_FILE, notifier->look.database->name);
-	(void)file_write(path, notifier->failure.sentence, 0600, NULL);
+	(void)file_write(path, notifier->failure.sentence, 0600, nullptr);
 }
 
 /* Waits for the turn. The nodes' timers keep their distance, so a node whose sending hangs would otherwise be in the way each time. */
@@ -192,7 +192,7 @@ static bool another_node_runs(const struct database *database)
 			continue;
 		struct sql *sql =
 		    server_open(&ctx, &(struct node_view){.published = {.name = name, .address = name, .port = ctx.config.port}});
-		runs = sql != NULL;
+		runs = sql != nullptr;
 		sql_close(sql);
 	}
 	context_close(&ctx);
@@ -205,7 +205,7 @@ static const struct node_view *node_here(const struct database *database)
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (node_is_here(node->name))
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 static enum look_kind look_kind(const struct database *database, bool answers)
@@ -232,19 +232,19 @@ static int database_notify(const struct overview *overview, const struct databas
 			   struct error *err)
 {
 	const struct history none = {0};
-	bool answers = history != NULL;
+	bool answers = history != nullptr;
 	_cleanup_(notifier_clear) struct notifier notifier = {.recipients = recipients_read(overview, database->name),
 							      .history = answers ? history : &none};
 	if (!notifier.recipients.count)
 		return 0;
-	_cleanup_free_ char *command = answers ? lock_holder() : NULL;
-	const struct node_view *here = answers ? NULL : node_here(database);
+	_cleanup_free_ char *command = answers ? lock_holder() : nullptr;
+	const struct node_view *here = answers ? nullptr : node_here(database);
 	notifier.look = (struct trouble_look){.kind = look_kind(database, answers),
 					      .overview = overview,
 					      .database = database,
 					      .here = here ? here->name : local_node_name(),
 					      .now_s = clock_wall_s(),
-					      .command_runs = command != NULL};
+					      .command_runs = command != nullptr};
 	uint64_t now_ms = clock_now_ms();
 	list_load(&notifier, now_ms);
 	if (answers && shared_read(&notifier, err))
@@ -274,14 +274,14 @@ int notifications_lock(void)
 int troubles_notify(const struct request *request, const struct overview *overview, const struct history *histories)
 {
 	_cleanup_(overview_clear) struct overview stored = {0};
-	_cleanup_free_ char *cib = overview ? NULL : store_read(CLUSTER_CIB_FILE, CIB_BYTES);
+	_cleanup_free_ char *cib = overview ? nullptr : store_read(CLUSTER_CIB_FILE, CIB_BYTES);
 	struct error err;
 	int rc = 0;
 	if (!overview && (!cib || overview_read(cib, &stored, &err)))
 		return 0;
 	const struct overview *known = overview ? overview : &stored;
 	for (const struct database *database = known->databases; database < known->databases + known->count; database++) {
-		const struct history *history = overview ? &histories[database - known->databases] : NULL;
+		const struct history *history = overview ? &histories[database - known->databases] : nullptr;
 		if (!request_selects(request, database) || database_notify(known, database, history, &err) == 0)
 			continue;
 		fprintf(stderr, "The notifications of %s have failed: %s\n", database->name, err.sentence);

@@ -1,7 +1,6 @@
 /* notify.h - tells the alert agent's recipients of changes of the primary, and of troubles that have begun or are over. It writes nothing
  * to the CIB, so it cannot hold up an election. Without a recipient it does nothing. */
-#ifndef SYSTOLE_CLI_METRICS_NOTIFY_H
-#define SYSTOLE_CLI_METRICS_NOTIFY_H
+#pragma once
 
 #include "cli/job/request.h"
 #include "core/report/history.h"
@@ -14,5 +13,3 @@ int notifications_lock(void);
  * `histories` has one for each of its databases. Returns -1 after it has printed why a message was not sent. The next call tries that again,
  * here or on another node. */
 int troubles_notify(const struct request *request, const struct overview *overview, const struct history *histories);
-
-#endif

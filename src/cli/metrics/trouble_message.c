@@ -26,7 +26,7 @@ static bool goes_before(const struct trouble *trouble, const struct trouble *oth
 /* Returns the chosen trouble that heads the message. One that is only taken along does not, unless it is the cause. */
 static const struct trouble *first_chosen(const struct troubles *troubles)
 {
-	const struct trouble *first = NULL;
+	const struct trouble *first = nullptr;
 	for (const struct trouble *trouble = troubles->items; trouble < troubles->items + troubles->count; trouble++) {
 		bool may_head = trouble->told || trouble_is_due(trouble) || trouble->kind == TROUBLE_DISK_FULL;
 		if (trouble->chosen && may_head && (!first || goes_before(trouble, first)))
@@ -84,7 +84,7 @@ void message_status_add(struct strbuf *out, const struct trouble_look *look)
 	if (look->kind < LOOK_KIND_WITNESS)
 		return;
 	_cleanup_free_ char *headline = database_summary(look->overview, look->database, (int64_t)look->now_s);
-	_cleanup_(notes_clear) struct notes notes = notes_collect(look->database, NULL);
+	_cleanup_(notes_clear) struct notes notes = notes_collect(look->database, nullptr);
 	strbuf_addf(out, "\nAs %s sees it:\n%s\n", look->here, headline);
 	for (const struct note *note = notes.items; note < notes.items + notes.count; note++) {
 		strbuf_addf(out, "%s: %s\n", note->nodes, note->text);

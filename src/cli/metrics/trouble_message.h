@@ -1,6 +1,5 @@
 /* trouble_message.h - the message about the chosen troubles: a subject, an empty line, and the text. There must be one. Pure. The caller frees. */
-#ifndef SYSTOLE_CLI_METRICS_TROUBLE_MESSAGE_H
-#define SYSTOLE_CLI_METRICS_TROUBLE_MESSAGE_H
+#pragma once
 
 #include "base/str.h"
 #include "cli/metrics/troubles.h"
@@ -20,5 +19,3 @@ void message_status_add(struct strbuf *out, const struct trouble_look *look);
 char *message_of_begun(const struct troubles *troubles, const struct trouble_look *look);
 /* Says what is over, and what is not. */
 char *message_of_over(const struct troubles *troubles, const struct trouble_look *look);
-
-#endif

@@ -53,7 +53,7 @@ static const struct {
     [TROUBLE_CONFIGURATION] = {"configuration", "the cluster is misconfigured"},
 };
 /* clang-format on */
-_Static_assert(ARRAY_LENGTH(kinds) == TROUBLE_KIND_COUNT, "every kind of trouble has a row");
+static_assert(countof(kinds) == TROUBLE_KIND_COUNT, "every kind of trouble has a row");
 
 #define FOR_EACH_TROUBLE(one, list) for (struct trouble *one = (list)->items; one < (list)->items + (list)->count; one++)
 
@@ -110,20 +110,20 @@ static void rule_note(void *data, const struct alert_rule *rule, const struct al
 static void sightings_note(struct troubles *troubles, const struct trouble_look *look)
 {
 	FOR_EACH_TROUBLE (trouble, troubles)
-		trouble->rule = NULL;
+		trouble->rule = nullptr;
 	if (look->kind >= LOOK_KIND_WITNESS)
 		alerts_find(look->overview, look->database, look->now_s, rule_note, troubles);
 	for (const struct alert_rule *rule = alert_rules; look->kind == LOOK_KIND_NO_PACEMAKER && rule->name; rule++)
 		if (rule->trouble == TROUBLE_PACEMAKER)
 			sighting_note(trouble_get(troubles, rule->trouble, look->here, ""), rule,
-				      &(struct alert_subject){look->overview, look->database, NULL, look->now_s});
+				      &(struct alert_subject){look->overview, look->database, nullptr, look->now_s});
 	/* That rule takes a lag that is not known for too high, and a witness knows none. */
 	if (look->kind == LOOK_KIND_WITNESS)
-		trouble_get(troubles, TROUBLE_SITE, "", "")->rule = NULL;
+		trouble_get(troubles, TROUBLE_SITE, "", "")->rule = nullptr;
 	/* During an adoption clients write on the old primary, and the cluster is to have none. */
 	if (look->database->adopting) {
-		trouble_get(troubles, TROUBLE_WRITES, "", "")->rule = NULL;
-		trouble_get(troubles, TROUBLE_SPARE, "", "")->rule = NULL;
+		trouble_get(troubles, TROUBLE_WRITES, "", "")->rule = nullptr;
+		trouble_get(troubles, TROUBLE_SPARE, "", "")->rule = nullptr;
 	}
 }
 
@@ -229,7 +229,7 @@ void troubles_look(struct troubles *troubles, const struct trouble_look *look)
 			presence_count(trouble, look, elapsed_ms);
 		bool is_gone = trouble->told && !trouble->rule && !may_be_hidden(trouble, look);
 		trouble->calm_ms = is_gone ? trouble->calm_ms + elapsed_ms : 0;
-		trouble->seen = trouble->rule != NULL;
+		trouble->seen = trouble->rule != nullptr;
 	}
 	forgotten_remove(troubles, look->now_s);
 }
@@ -361,7 +361,7 @@ void troubles_parse(const char *text, struct troubles *troubles)
 {
 	_cleanup_free_ char *lines = str_dup(text ? text : "");
 	struct entry entry;
-	for (char *rest = NULL, *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+	for (char *rest = nullptr, *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(nullptr, "\n", &rest)) {
 		if (!entry_parse(line, 5, &entry))
 			continue;
 		struct trouble *trouble = trouble_get(troubles, entry.kind, entry.node, entry.reason);
@@ -391,7 +391,7 @@ void troubles_merge(const char *text, struct troubles *troubles)
 {
 	_cleanup_free_ char *words = str_dup(text);
 	struct entry entry;
-	for (char *rest = NULL, *word = strtok_r(words, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
+	for (char *rest = nullptr, *word = strtok_r(words, " ", &rest); word; word = strtok_r(nullptr, " ", &rest)) {
 		if (!entry_parse(word, 3, &entry))
 			continue;
 		struct trouble *trouble = trouble_get(troubles, entry.kind, entry.node, entry.reason);

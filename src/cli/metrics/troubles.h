@@ -2,8 +2,7 @@
  *
  * Each node looks at the whole database twice a minute, and keeps its own list of troubles. The nodes share only what has been told, and
  * whether they still see it. So whichever node is first tells of a trouble, and it is over when no node sees it any more. */
-#ifndef SYSTOLE_CLI_METRICS_TROUBLES_H
-#define SYSTOLE_CLI_METRICS_TROUBLES_H
+#pragma once
 
 #include "cli/metrics/alert_table.h"
 
@@ -73,5 +72,3 @@ void troubles_merge(const char *text, struct troubles *troubles);
 
 /* Returns a few words that name a trouble in both of its messages. The caller frees. */
 char *trouble_title(const struct trouble *trouble);
-
-#endif

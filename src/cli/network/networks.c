@@ -21,7 +21,7 @@
 /* Replaces *word, a network or an address, by the machine's address there. Fails if the machine lacks it. virtual_ip may be NULL. */
 static int address_find(const char *machine, const char *virtual_ip, char **word, struct error *err)
 {
-	_cleanup_free_ char *found = NULL;
+	_cleanup_free_ char *found = nullptr;
 	if (!remote_is_allowed(machine))
 		return !address_is_network(*word)
 			   ? 0
@@ -118,7 +118,7 @@ static int newcomer_links_find(struct job *job, const char *corosync, const char
 				    *of_model = corosync_link_address(corosync, model, link),
 				    *what = str_printf("Corosync's link %u", link);
 		bool second = of_model && ++count == 2;
-		const struct network network = {what, second ? SECOND_LINK : NULL, second ? given : NULL, known, of_model};
+		const struct network network = {what, second ? SECOND_LINK : nullptr, second ? given : nullptr, known, of_model};
 		char **address = &newcomer->links[link];
 		if (of_model && newcomer_address_find(job, &network, model, newcomer->name, address))
 			return -1;
@@ -152,7 +152,7 @@ int newcomer_addresses_find(struct job *job, const char *corosync, const char *m
 	if (newcomer_address_find(job, &network, model, newcomer->name, &newcomer->replication))
 		return -1;
 	if (!known && str_equal(newcomer->replication, newcomer->name))
-		str_set(&newcomer->replication, NULL);
+		str_set(&newcomer->replication, nullptr);
 	return 0;
 }
 

@@ -1,7 +1,6 @@
 /* networks.h - finds the machines' addresses on Corosync's links and on the network for replication, for `systole setup` and `systole add`,
  * and tries the ports there. Only replication_address_set() and _delete() change something. */
-#ifndef SYSTOLE_CLI_NETWORK_NETWORKS_H
-#define SYSTOLE_CLI_NETWORK_NETWORKS_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "core/setup/setup_networks.h"
@@ -33,5 +32,3 @@ char *replication_address_find(const struct job *job, const char *node);
 int replication_address_set(struct job *job, const char *node, const char *address);
 /* Deletes the rule that setup or replication_address_set() has made for the node, if there is one. */
 int replication_address_delete(struct job *job, const char *node);
-
-#endif

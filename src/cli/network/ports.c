@@ -17,9 +17,9 @@ static const struct {
 	const char *name;
 	const char *without; /* what follows if it is closed; NULL: the cluster needs it */
 } uses[] = {
-    [PORT_PCSD] = {true, "pcsd", NULL},
-    [PORT_COROSYNC] = {false, "Corosync", NULL},
-    [PORT_SERVER] = {true, "replication and copies", NULL},
+    [PORT_PCSD] = {true, "pcsd", nullptr},
+    [PORT_COROSYNC] = {false, "Corosync", nullptr},
+    [PORT_SERVER] = {true, "replication and copies", nullptr},
     [PORT_RESETS] = {false, "resets of connections",
 		     "A stateful firewall that allows outgoing packets needs no rule for it. Behind any other, clients may hang after a "
 		     "failover."},
@@ -60,7 +60,7 @@ void ports_clear(struct ports *ports)
 {
 	for (struct port_trial *trial = ports->items; trial && trial < ports->items + ports->count; trial++) {
 		char *owned[] = {trial->from, trial->to, trial->address, trial->target, trial->result};
-		for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
+		for (size_t i = 0; i < countof(owned); i++)
 			free(owned[i]);
 	}
 	free(ports->items);
@@ -81,14 +81,14 @@ static int watcher_start(struct ports *ports, const char *machine, struct error 
 		_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)ports->items[i].port);
 		list_add(&numbers, number);
 	}
-	return remote_run(machine, WORDS("ports_watch", channel, numbers.text), NULL, err);
+	return remote_run(machine, WORDS("ports_watch", channel, numbers.text), nullptr, err);
 }
 
 /* Tries all ports from one machine. */
 static int packets_send(struct ports *ports, const char *machine, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf targets = {0};
-	_cleanup_free_ char *results = NULL;
+	_cleanup_free_ char *results = nullptr;
 	for (size_t i = 0; i < ports->count; i++)
 		if (str_equal(ports->items[i].from, machine))
 			list_add(&targets, ports->items[i].target);
@@ -109,7 +109,7 @@ static int packets_send(struct ports *ports, const char *machine, struct error *
 static int watcher_end(struct ports *ports, const char *machine, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf wanted = {0};
-	_cleanup_free_ char *seen = NULL;
+	_cleanup_free_ char *seen = nullptr;
 	list_add(&wanted, "complete");
 	for (size_t i = 0; i < ports->count; i++)
 		if (ports->items[i].result)
@@ -166,7 +166,7 @@ static char *closed_places(const struct ports *ports, const struct port_trial *p
 		list_add(&names, trial->to);
 		list_add(&sources, trial->from);
 	}
-	return places.text ? str_printf("on %s for packets from %s", places.text, from.text) : NULL;
+	return places.text ? str_printf("on %s for packets from %s", places.text, from.text) : nullptr;
 }
 
 int ports_check(struct job *job, struct ports *ports)
@@ -182,7 +182,7 @@ int ports_check(struct job *job, struct ports *ports)
 		while (!ports_are_same(first, trial))
 			first++;
 		untried = untried || trial->open == TRI_UNKNOWN;
-		_cleanup_free_ char *places = first == trial ? closed_places(ports, trial) : NULL,
+		_cleanup_free_ char *places = first == trial ? closed_places(ports, trial) : nullptr,
 				    *port = str_printf("%s %llu", uses[trial->use].tcp ? "TCP" : "UDP", (unsigned long long)trial->port);
 		const char *without = uses[trial->use].without;
 		if (places && trial->use == PORT_BACKUPS)

@@ -1,6 +1,5 @@
 /* ports.h - tries the ports that the nodes need between each other, and names those that a firewall closes. It changes nothing. */
-#ifndef SYSTOLE_CLI_NETWORK_PORTS_H
-#define SYSTOLE_CLI_NETWORK_PORTS_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -28,5 +27,3 @@ void ports_add_database(struct ports *ports, const char *from, const char *to, c
  * this machine. With --skip-ports it does nothing. */
 int ports_check(struct job *job, struct ports *ports);
 void ports_clear(struct ports *ports);
-
-#endif

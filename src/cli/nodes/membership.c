@@ -140,7 +140,7 @@ int voters_wait(const struct job_step *step)
 void voters_wait_add(struct job *job, struct membership_change *change)
 {
 	if (!job_is_at_standby(job))
-		job_add(job, voters_wait, change, NULL, "Wait until all nodes have recorded who votes");
+		job_add(job, voters_wait, change, nullptr, "Wait until all nodes have recorded who votes");
 }
 
 bool lacks_fencing(const struct job *job, const char *name)
@@ -163,21 +163,21 @@ char *own_device_find(const struct job *job, const char *name)
 int machine_join(const struct job_step *step)
 {
 	const struct membership_change *change = step->data;
-	_cleanup_(secret_free) char *packed = NULL;
+	_cleanup_(secret_free) char *packed = nullptr;
 	struct error *err = &step->job->err;
 	if (!change->listed)
 		return node_enlist(step->job, change->name, change->newcomer.links);
 	return remote_run(change->others.items[0], WORDS("membership_pack"), &packed, err)
 		   ? -1
-		   : remote_run(step->node, WORDS("membership_unpack", packed), NULL, err);
+		   : remote_run(step->node, WORDS("membership_unpack", packed), nullptr, err);
 }
 
 int cluster_start(struct job *job, const char *machine)
 {
 	_cleanup_free_ char *watchdog = overview_find(&job->overview, "string(//nvpair[@name='have-watchdog' and @value='true']/@value)");
-	return watchdog && remote_run(machine, WORDS("systemctl", "enable", "sbd"), NULL, &job->err)
+	return watchdog && remote_run(machine, WORDS("systemctl", "enable", "sbd"), nullptr, &job->err)
 		   ? -1
-		   : remote_run(machine, WORDS("cluster_units", "enable", "--now"), NULL, &job->err);
+		   : remote_run(machine, WORDS("cluster_units", "enable", "--now"), nullptr, &job->err);
 }
 
 int instance_start(const struct job_step *step)
@@ -185,7 +185,7 @@ int instance_start(const struct job_step *step)
 	struct job *job = step->job;
 	struct membership_change *change = step->data;
 	_cleanup_free_ char *ban = str_printf("cli-ban-%s-on-%s", job->database->clone, step->node);
-	if (cluster_start(job, step->node) || instances_set(job, change->others.count + 1) || constraints_delete(job, ban, NULL) ||
+	if (cluster_start(job, step->node) || instances_set(job, change->others.count + 1) || constraints_delete(job, ban, nullptr) ||
 	    job_wait(job, step->node, why_not_in_sync, RECORDED_MS))
 		return -1;
 	change->votes = !database_node(job->database, step->node)->non_voting;
@@ -194,7 +194,7 @@ int instance_start(const struct job_step *step)
 
 static char *why_not_left(const struct job *job, const struct node_view *node)
 {
-	return node->online ? why_not_stopped(job, node) : node->unclean ? str_dup("it is lost, and has yet to be fenced") : NULL;
+	return node->online ? why_not_stopped(job, node) : node->unclean ? str_dup("it is lost, and has yet to be fenced") : nullptr;
 }
 
 int instance_ban(struct job *job, const char *node)

@@ -1,6 +1,5 @@
 /* membership.h - the checks and steps that adding and removing a node or a witness share. No data is deleted. */
-#ifndef SYSTOLE_CLI_NODES_MEMBERSHIP_H
-#define SYSTOLE_CLI_NODES_MEMBERSHIP_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "cli/job/wait.h"
@@ -64,5 +63,3 @@ int voters_wait(const struct job_step *step);
 int replication_address_forget(const struct job_step *step);
 /* Removes the step's node from Corosync and Pacemaker. */
 int machine_remove(const struct job_step *step);
-
-#endif

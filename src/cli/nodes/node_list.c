@@ -25,9 +25,9 @@ char *node_list_merge(const char *stored, const char *present, const char *gone)
 /* Refuses a host whose cluster is not this database's other site. */
 static int partner_check(struct job *job, const char *host)
 {
-	_cleanup_free_ char *description = NULL;
+	_cleanup_free_ char *description = nullptr;
 	const char *database = job->request->database;
-	if (remote_run(host, WORDS("site_describe", database ? "--database" : NULL, database), &description, &job->err))
+	if (remote_run(host, WORDS("site_describe", database ? "--database" : nullptr, database), &description, &job->err))
 		return -1;
 	uint64_t known = database_identity(job->database);
 	_cleanup_free_ char *its_other_site = line_value(description, "other_site"), *its_identity = line_value(description, "identity"),
@@ -41,12 +41,12 @@ static int partner_check(struct job *job, const char *host)
 /* Updates the list in the cluster of that host. */
 static int list_update(struct job *job, const char *host, const char *present, const char *gone)
 {
-	_cleanup_free_ char *stored = NULL;
+	_cleanup_free_ char *stored = nullptr;
 	const char *database = OR_EMPTY(job->request->database);
 	if (partner_check(job, host) || remote_run(host, WORDS("site_nodes_print", database), &stored, &job->err))
 		return -1;
 	_cleanup_free_ char *list = node_list_merge(stored, present, gone);
-	return remote_run(host, WORDS("site_nodes_set", database, list), NULL, &job->err);
+	return remote_run(host, WORDS("site_nodes_set", database, list), nullptr, &job->err);
 }
 
 static int list_tell(const struct job_step *step)
@@ -67,5 +67,5 @@ void node_list_add(struct job *job, char *gone)
 {
 	_cleanup_(words_clear) struct words hosts = other_nodes(job);
 	if (hosts.count)
-		job_add(job, list_tell, gone, NULL, "Tell the other site which nodes this site has");
+		job_add(job, list_tell, gone, nullptr, "Tell the other site which nodes this site has");
 }

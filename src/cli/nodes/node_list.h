@@ -1,6 +1,5 @@
 /* node_list.h - keeps the other site's list of this site's nodes up to date. That site asks those nodes before it takes over. */
-#ifndef SYSTOLE_CLI_NODES_NODE_LIST_H
-#define SYSTOLE_CLI_NODES_NODE_LIST_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -10,5 +9,3 @@ void node_list_add(struct job *job, char *gone);
 /* Returns the list `stored` without the words of `gone`, and with all of `present`. Other words stay, because an administrator may have
  * added addresses. Any list may be NULL. The caller frees. */
 char *node_list_merge(const char *stored, const char *present, const char *gone);
-
-#endif

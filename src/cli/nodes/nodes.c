@@ -37,7 +37,7 @@ static const char *witness_among(const struct job *job, const struct membership_
 	for (size_t i = 0; i < change->others.count; i++)
 		if (node_is_witness(database_node(job->database, change->others.items[i])))
 			return change->others.items[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Advises how to replace the first node that is offline, by the machine `successor` or one of the old name. Returns whether there is one. */
@@ -102,15 +102,15 @@ static int machine_steps_add(struct job *job, struct membership_change *change)
 	if (options_compare(job, change) || credentials_compare(&change->setup, &job->err) ||
 	    newcomer_ports_check(job, change->corosync, &change->others, &change->newcomer, change->config.port))
 		return -1;
-	job_add(job, credentials_distribute, &change->setup, NULL, "Copy the credentials file to %s", name);
+	job_add(job, credentials_distribute, &change->setup, nullptr, "Copy the credentials file to %s", name);
 	/* pcs authorizes no machine while a node is down. */
 	if (change->old && replacement_steps_add(job, change))
 		return -1;
-	job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
+	job_add(job, pcs_prepare, &change->setup, nullptr, "Prepare %s for pcs", name);
 	if (change->authority.secret)
 		certificate_add(job, name, &change->authority);
 	site_options_add(job, &change->site);
-	job_add(job, units_mask, &change->setup, NULL, "Stop and mask the database service of %s", name);
+	job_add(job, units_mask, &change->setup, nullptr, "Stop and mask the database service of %s", name);
 	job_add(job, units_prepare, &change->setup, job_source(job)->name, "Enable the timers and sockets that %s has",
 		job_source(job)->name);
 	if (apparmor_steps_add(job, &change->setup.nodes, &change->config) || leftovers_add(job, name, &change->config))
@@ -127,11 +127,11 @@ static int machine_steps_add(struct job *job, struct membership_change *change)
 static int packages_check(struct job *job, const struct membership_change *change)
 {
 	const struct config *config = &change->config;
-	if (remote_run(change->name, WORDS("systole_require", "0.3.0"), NULL, &job->err))
+	if (remote_run(change->name, WORDS("systole_require", "0.3.0"), nullptr, &job->err))
 		return -1;
-	if (remote_run(change->name, WORDS("files_require", config->binary, config->config, config->datadir), NULL, &job->err) == 0)
+	if (remote_run(change->name, WORDS("files_require", config->binary, config->config, config->datadir), nullptr, &job->err) == 0)
 		return corosync_facts(change->corosync).has_device
-			   ? remote_run(change->name, WORDS("quorum_device_require"), NULL, &job->err)
+			   ? remote_run(change->name, WORDS("quorum_device_require"), nullptr, &job->err)
 			   : 0;
 	if (change->others.count == 2 && !change->listed)
 		job_advise(job, "To make it the witness, which needs no server:\n    " JOB_ADD_WITNESS "%s", change->name);
@@ -140,7 +140,7 @@ static int packages_check(struct job *job, const struct membership_change *chang
 
 static int two_node_drop(const struct job_step *step)
 {
-	_cleanup_free_ char *now = NULL;
+	_cleanup_free_ char *now = nullptr;
 	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &now, &step->job->err))
 		return -1;
 	_cleanup_free_ char *text = corosync_without_two_node(now);
@@ -171,7 +171,7 @@ static int sequel_say(const struct job *job, const struct membership_change *cha
 int add_command(struct job *job)
 {
 	_cleanup_(membership_change_clear) struct membership_change change = {0};
-	_cleanup_free_ char *its_corosync = NULL;
+	_cleanup_free_ char *its_corosync = nullptr;
 	const struct config *config = &change.config;
 	const char *name = job->request->node;
 	if (membership_begin(job, name, &change) || replacement_begin(job, &change))
@@ -211,7 +211,7 @@ int add_command(struct job *job)
 	size_t count = change.others.count + !witness;
 	job_add(job, instance_start, &change, name, "Start %s, and wait until it has copied the data", name);
 	if (makes_unfenced_pair(job, &change))
-		job_add(job, two_node_drop, NULL, NULL, "Take two_node out of corosync.conf, because there is no fencing");
+		job_add(job, two_node_drop, nullptr, nullptr, "Take two_node out of corosync.conf, because there is no fencing");
 	voters_wait_add(job, &change);
 	node_list_add(job, change.gone);
 	job_say("Writes do not pause. Then %zu nodes run the database%s.", count,
@@ -273,26 +273,26 @@ int remove_command(struct job *job)
 {
 	_cleanup_(membership_change_clear) struct membership_change change = {0};
 	const char *name = job->request->node;
-	if (membership_begin(job, name, &change) || others_check(job, &change, NULL) || remove_check(job, &change))
+	if (membership_begin(job, name, &change) || others_check(job, &change, nullptr) || remove_check(job, &change))
 		return -1;
 	const struct node_view *node = database_node(job->database, name);
 	bool online = node && node->online;
 	_cleanup_free_ char *device = own_device_find(job, name), *address = replication_address_find(job, name);
 	bool is_witness = witness_is_meant(job, name);
-	size_t count = change.others.count - (witness_among(job, &change) != NULL);
+	size_t count = change.others.count - (witness_among(job, &change) != nullptr);
 	job_say("%s %s. Then %zu nodes run the database.", name, is_witness ? "is the witness" : "keeps its data", count);
 	job_leaves(job, "The other nodes work, and %s is removed in part. " JOB_AGAIN, name);
 	if (node && node == database_primary(job->database))
-		job_add(job, primary_hand_over, NULL, name, "Switch over from %s to the best replica: writes pause", name);
+		job_add(job, primary_hand_over, nullptr, name, "Switch over from %s to the best replica: writes pause", name);
 	if (node) {
 		job_add(job, instance_stop, &change, name, "Stop the %s %s for good", is_witness ? "witness" : "server of", name);
 		voters_wait_add(job, &change);
 	}
 	if (address)
-		job_add(job, replication_address_forget, NULL, name, "Forget its replication_address");
+		job_add(job, replication_address_forget, nullptr, name, "Forget its replication_address");
 	job_add(job, machine_remove, &change, name, "Remove %s from the cluster", name);
 	if (device)
-		job_add(job, device_delete, device, NULL, "Delete its fencing device %s", device);
+		job_add(job, device_delete, device, nullptr, "Delete its fencing device %s", device);
 	change.gone = node_aliases(job, &change, name);
 	node_list_add(job, change.gone);
 	if (job_run(job))

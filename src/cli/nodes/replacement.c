@@ -167,14 +167,14 @@ int replacement_steps_add(struct job *job, struct membership_change *change)
 	if (change->listed)
 		return 0;
 	if (remote_run_each(&staying, WORDS("true"), &job->err) ||
-	    (old && old->online && remote_run(change->old, WORDS("true"), NULL, &job->err)))
+	    (old && old->online && remote_run(change->old, WORDS("true"), nullptr, &job->err)))
 		return -1;
 	job_add(job, old_ban, change, change->old, "Stop the %s %s for good", change->newcomer.witness ? "witness" : "server of",
 		change->old);
 	job_add(job, old_remove, change, change->old, "Remove %s from the cluster", change->old);
 	if (address)
-		job_add(job, replication_address_forget, NULL, change->old, "Forget its replication_address");
+		job_add(job, replication_address_forget, nullptr, change->old, "Forget its replication_address");
 	if (change->old_device)
-		job_add(job, device_delete, change->old_device, NULL, "Delete its fencing device %s", change->old_device);
+		job_add(job, device_delete, change->old_device, nullptr, "Delete its fencing device %s", change->old_device);
 	return 0;
 }

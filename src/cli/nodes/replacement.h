@@ -3,8 +3,7 @@
  * The old node leaves before the new one joins, because a fourth node would raise the quorum to three while only two are up. Corosync's
  * options and the number of voters stay as they are meanwhile. So two nodes that are left of three need each other at every step, as they
  * did before, and an old node that returns gives neither of them a majority. Each step can be repeated. */
-#ifndef SYSTOLE_CLI_NODES_REPLACEMENT_H
-#define SYSTOLE_CLI_NODES_REPLACEMENT_H
+#pragma once
 
 #include "cli/nodes/membership.h"
 
@@ -16,5 +15,3 @@ int replacement_begin(struct job *job, struct membership_change *change);
 int replacement_check(struct job *job, struct membership_change *change);
 /* Adds the steps that remove change->old from the cluster, unless its successor is listed already. Refuses unless ssh reaches all nodes. */
 int replacement_steps_add(struct job *job, struct membership_change *change);
-
-#endif

@@ -16,7 +16,7 @@ static bool is_for_running_database(const struct request *request)
 	if (answers[SETUP_ADDRESS] || answers[SETUP_TIMING] || answers[SETUP_PARAMETERS] || answers[SETUP_NODES] || request->host ||
 	    request->archive || request->crmsh)
 		return false;
-	return overview_gather(NULL, &overview, &(struct error){0}) == 0 && overview.count;
+	return overview_gather(nullptr, &overview, &(struct error){0}) == 0 && overview.count;
 }
 
 int setup_command(struct job *job)

@@ -39,7 +39,7 @@ static char *old_witness_find(const struct job *job, const struct membership_cha
 		if (node_is_witness(node) && !str_equal(node->name, change->name) &&
 		    (!change->listed || corosync_lists(change->corosync, node->name)))
 			return str_dup(node->name);
-	return NULL;
+	return nullptr;
 }
 
 /* Returns whether the request switches fencing off. */
@@ -87,7 +87,7 @@ static int fencing_check(struct job *job, const char *name)
 				"no device could fence %s. To keep fencing, first: pcs stonith create fence-%s ... pcmk_host_list=%s. "
 				"To switch it off once the witness votes: " JOB_ADD_WITNESS "%s --fencing none",
 				name, name, name, name);
-	return watchdog ? remote_run(name, WORDS("watchdog_require"), NULL, &job->err) : 0;
+	return watchdog ? remote_run(name, WORDS("watchdog_require"), nullptr, &job->err) : 0;
 }
 
 /* Keeps the database off the machine. The ban also tells a later run that the machine is to be the witness. */
@@ -111,7 +111,7 @@ static int witness_start(const struct job_step *step)
 	struct job *job = step->job;
 	_cleanup_free_ char *ban = str_printf(WITNESS_BAN_ID, job->database->name, step->node);
 	if (cluster_start(job, step->node) || job_wait(job, step->node, why_not_online, RECORDED_MS) ||
-	    node_attribute_put(job, step->node, "witness", "true", LIFETIME_FOREVER) || constraints_delete(job, ban, NULL))
+	    node_attribute_put(job, step->node, "witness", "true", LIFETIME_FOREVER) || constraints_delete(job, ban, nullptr))
 		return -1;
 	return instance_start(step);
 }
@@ -136,7 +136,7 @@ int witness_admit(struct job *job)
 	if (node == end)
 		return 0;
 	_cleanup_free_ char *name = str_dup(node->name), *ban = str_printf(WITNESS_BAN_ID, job->database->name, name);
-	return constraints_delete(job, ban, NULL) || job_wait(job, name, why_not_voting, RECORDED_MS)
+	return constraints_delete(job, ban, nullptr) || job_wait(job, name, why_not_voting, RECORDED_MS)
 		   ? -1
 		   : job_say("The witness %s votes.", name);
 }
@@ -148,10 +148,10 @@ static int fencing_switch_off(const struct job_step *step)
 	_cleanup_free_ char *other = overview_find(&job->overview, "string(" OTHER_RESOURCE "/@id)", job->database->clone),
 			    *newer = overview_find(&job->overview, "string(" PROPERTY "[@name='fencing-enabled']/@name)");
 	/* Without fencing, only the policy "stop" keeps the cluster's other resources from running twice. */
-	if (stop_failure_ignore(job) || property_put(job, NULL, "no-quorum-policy", other ? "stop" : "freeze") ||
-	    property_put(job, NULL, "stonith-enabled", "false"))
+	if (stop_failure_ignore(job) || property_put(job, nullptr, "no-quorum-policy", other ? "stop" : "freeze") ||
+	    property_put(job, nullptr, "stonith-enabled", "false"))
 		return -1;
-	return newer ? property_put(job, NULL, newer, "false") : 0;
+	return newer ? property_put(job, nullptr, newer, "false") : 0;
 }
 
 static int address_refresh_set(const struct job_step *step)
@@ -165,7 +165,7 @@ static int address_refresh_set(const struct job_step *step)
 static int machine_steps_add(struct job *job, struct membership_change *change)
 {
 	const char *name = change->name;
-	const struct node_view *old = change->old ? database_node(job->database, change->old) : NULL;
+	const struct node_view *old = change->old ? database_node(job->database, change->old) : nullptr;
 	str_set(&change->setup.witness, name);
 	if (machines_check(&change->setup, true, &job->err) ||
 	    newcomer_ports_check(job, change->corosync, &change->others, &change->newcomer, change->config.port) ||
@@ -174,14 +174,14 @@ static int machine_steps_add(struct job *job, struct membership_change *change)
 	/* pcs authorizes no machine while a node is down. A witness that lives votes until the new one is prepared. */
 	bool old_is_down = change->old && !(old && old->online);
 	if (!old_is_down)
-		job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
+		job_add(job, pcs_prepare, &change->setup, nullptr, "Prepare %s for pcs", name);
 	if (change->old) {
-		job_add(job, database_keep_off, NULL, name, "Keep the database off %s", name);
+		job_add(job, database_keep_off, nullptr, name, "Keep the database off %s", name);
 		if (replacement_steps_add(job, change))
 			return -1;
 	}
 	if (old_is_down)
-		job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
+		job_add(job, pcs_prepare, &change->setup, nullptr, "Prepare %s for pcs", name);
 	job_add(job, witness_join, change, name, "Add %s to the cluster%s", name,
 		change->listed ? ", where it takes the place of the old machine" : "");
 	return 0;
@@ -192,9 +192,9 @@ int witness_add(struct job *job, struct membership_change *change)
 	const char *name = change->name;
 	const struct node_view *source = job_source(job);
 	bool unfences = wants_no_fencing(job->request), fenced = source->fencing != FENCING_OFF;
-	_cleanup_free_ char *its_corosync = NULL,
+	_cleanup_free_ char *its_corosync = nullptr,
 			    *address = unfences ? overview_find(&job->overview, "string(" UNREFRESHED_ADDRESS "/@id)", job->database->clone)
-						: NULL;
+						: nullptr;
 	change->newcomer.witness = true;
 	if (!change->old)
 		change->old = old_witness_find(job, change);
@@ -215,9 +215,9 @@ int witness_add(struct job *job, struct membership_change *change)
 		job_add(job, votes_wait, change, name, "Wait until all nodes have recorded who votes");
 	job_leaves(job, "%s is the witness, and the settings for a cluster without fencing are made in part. " JOB_AGAIN, name);
 	if (unfences && fenced)
-		job_add(job, fencing_switch_off, NULL, NULL, "Switch fencing off");
+		job_add(job, fencing_switch_off, nullptr, nullptr, "Switch fencing off");
 	if (address)
-		job_add(job, address_refresh_set, address, NULL, "Restart %s with arp_count_refresh=1: clients pause for a moment",
+		job_add(job, address_refresh_set, address, nullptr, "Restart %s with arp_count_refresh=1: clients pause for a moment",
 			address);
 	job_say("%s gets no data, and no server is restarted.%s", name, change->old ? " There is no failover until it votes." : "");
 	if (job_run(job))

@@ -1,6 +1,5 @@
 /* witness.h - gives a running pair a witness, or replaces its witness, for `systole setup --witness` and `systole add`. */
-#ifndef SYSTOLE_CLI_NODES_WITNESS_H
-#define SYSTOLE_CLI_NODES_WITNESS_H
+#pragma once
 
 #include "cli/nodes/membership.h"
 
@@ -12,5 +11,3 @@ int witness_add(struct job *job, struct membership_change *change);
 int witness_admit(struct job *job);
 /* Runs `systole setup --witness` on a cluster that has a database. */
 int witness_command(struct job *job);
-
-#endif

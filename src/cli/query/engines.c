@@ -7,7 +7,7 @@ int engines_read(struct context *ctx, struct sql *sql, char **ret_names, char **
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct strbuf names = {0}, statements = {0};
-	if (context_query(ctx, sql, STATEMENT_ADOPT_LOSES, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_ADOPT_LOSES, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++) {
 		strbuf_addf(&names, "%s%s (%s)", i ? ", " : "", sql_value(&rows, i, "name"), sql_value(&rows, i, "engine"));

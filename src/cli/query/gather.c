@@ -73,7 +73,7 @@ enum node_state node_state_parse(const char *word)
 {
 	if (str_empty(word))
 		return NODE_NO_WORD;
-	for (size_t i = 0; i < ARRAY_LENGTH(state_words); i++)
+	for (size_t i = 0; i < countof(state_words); i++)
 		if (state_words[i].goes_on ? str_starts(word, state_words[i].word) : str_equal(word, state_words[i].word))
 			return state_words[i].state;
 	return NODE_UNKNOWN_WORD;
@@ -110,7 +110,7 @@ static void reason_ids_store(struct node_view *node, const char *value)
 
 static void lost_writes_store(struct node_view *node, const char *value)
 {
-	str_set(&node->lost_writes, str_empty(value) ? NULL : value);
+	str_set(&node->lost_writes, str_empty(value) ? nullptr : value);
 }
 
 /* Gives a message about lost writes to each node that has left that in the CIB, and does not run now. */
@@ -130,7 +130,7 @@ static void lost_writes_recall(const struct overview *overview, struct database 
 static void stall_store(struct node_view *node, const char *value)
 {
 	_cleanup_free_ char *role = str_printf("%s ", role_name(node->published.role == ROLE_LEAF ? ROLE_REPLICA : node->published.role));
-	str_set(&node->stall, node->online && !node->stopped && str_starts(value, role) ? value + strlen(role) : NULL);
+	str_set(&node->stall, node->online && !node->stopped && str_starts(value, role) ? value + strlen(role) : nullptr);
 }
 
 static void probe_store(struct node_view *node, const char *value)
@@ -157,7 +157,7 @@ static void receives_store(struct node_view *node, const char *value)
 static void failure_store(struct node_view *node, const char *value)
 {
 	bool monitored_since = node->receives || state_is_plain(node->state);
-	str_set(&node->failure, str_empty(value) || monitored_since ? NULL : value);
+	str_set(&node->failure, str_empty(value) || monitored_since ? nullptr : value);
 }
 
 static void certificate_store(struct node_view *node, const char *value)
@@ -179,7 +179,7 @@ static void verified_store(struct node_view *node, const char *value)
 
 static void archiver_store(struct node_view *node, const char *value)
 {
-	const char *blank = value ? strchr(value, ' ') : NULL;
+	const char *blank = value ? strchr(value, ' ') : nullptr;
 	node->archiver_ok = blank ? tri_of(str_starts(value, "ok ")) : TRI_UNKNOWN;
 	node->backup_at = blank ? number_or(blank + 1, 0) : 0;
 }
@@ -223,7 +223,7 @@ static const struct {
 
 static void attributes_read(struct database *database, uint64_t deadline_ms)
 {
-	for (size_t row = 0; row < ARRAY_LENGTH(readers); row++) {
+	for (size_t row = 0; row < countof(readers); row++) {
 		_cleanup_(attr_values_clear) struct attr_values values = {0};
 		(void)attribute_query(database->name, readers[row].attribute, deadline_ms, &values);
 		for (size_t i = 0; i < values.count; i++) {
@@ -240,7 +240,7 @@ static void unclean_ages_set(struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		int64_t at = database->nodes[i].unclean ? corosync_changed_at() : 0;
-		database->nodes[i].unclean_for = at ? age_text(at, (int64_t)clock_wall_s()) : NULL;
+		database->nodes[i].unclean_for = at ? age_text(at, (int64_t)clock_wall_s()) : nullptr;
 	}
 }
 
@@ -287,7 +287,7 @@ static void votes_gather(struct overview *overview)
 
 int overview_gather(const char *only, struct overview *ret, struct error *err)
 {
-	_cleanup_free_ char *cib = NULL;
+	_cleanup_free_ char *cib = nullptr;
 	struct error ignored;
 	bool known = !only;
 	cluster_begin(false); /* both libraries are loaded at the same time */
@@ -332,11 +332,11 @@ struct database *database_gather_again(const struct database *database, struct o
 	struct error ignored;
 	*ret = (struct overview){0};
 	if (overview_gather(database->name, ret, &ignored))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < ret->count; i++)
 		if (str_equal(ret->databases[i].name, database->name))
 			return &ret->databases[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Reads this node's copy of what comparisons have shown. After a failover no node publishes that for a while. */

@@ -50,7 +50,7 @@ char *address_answering(const char *addresses, uint64_t port, uint64_t limit_ms)
 	for (size_t i = 0; i < list.count; i++)
 		if (knock(list.items[i], service, clock_now_ms() + limit_ms, &ignored) == 0)
 			return str_dup(list.items[i]);
-	return NULL;
+	return nullptr;
 }
 
 char *lost_transactions_command(const struct database *database, const char *position)
@@ -95,7 +95,7 @@ static void returned_print(const struct overview *overview, const struct databas
 	}
 	_cleanup_free_ char *position =
 	    overview_find(overview, "string(//crm_config//nvpair[@name='" FORCED_PROPERTY "']/@value)", database->name);
-	_cleanup_free_ char *look = position ? lost_transactions_command(database, position) : NULL,
+	_cleanup_free_ char *look = position ? lost_transactions_command(database, position) : nullptr,
 			    *text = str_printf(
 				"%s was declared lost, and a machine answers at its address %s. It is not in this cluster. If it "
 				"is the old machine, it may have transactions that this cluster lacks: see \"A lost node returns\" "

@@ -1,6 +1,5 @@
 /* lost_nodes.h - looks for the machines that `systole force-quorum` is to declare lost, or has declared lost. */
-#ifndef SYSTOLE_CLI_QUERY_LOST_NODES_H
-#define SYSTOLE_CLI_QUERY_LOST_NODES_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -20,5 +19,3 @@ char *lost_node_name(const struct overview *overview, const struct database *dat
 void lost_nodes_print(const struct overview *overview, const struct database *database);
 /* Returns the command that prints the transactions of a lost node beyond that position. The caller frees. */
 char *lost_transactions_command(const struct database *database, const char *position);
-
-#endif

@@ -34,8 +34,8 @@ static void local_state_print(const struct context *ctx, const char *name)
 void offline_print(void)
 {
 	_cleanup_free_ char *names = store_resources(STORE_LASTING);
-	char *rest = NULL;
-	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
+	char *rest = nullptr;
+	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(nullptr, " ", &rest)) {
 		struct context ctx = {0};
 		store_open(&ctx, name);
 		if (path_exists(ctx.local_file) == PRESENCE_YES)
@@ -59,8 +59,8 @@ void suspension_print(const char *resource)
 static char *parameters_stored(const char *only, char **name, size_t *count)
 {
 	_cleanup_free_ char *names = store_resources(STORE_LASTING);
-	char *rest = NULL, *found = str_dup("");
-	for (const char *one = strtok_r(names, " ", &rest); one; one = strtok_r(NULL, " ", &rest)) {
+	char *rest = nullptr, *found = str_dup("");
+	for (const char *one = strtok_r(names, " ", &rest); one; one = strtok_r(nullptr, " ", &rest)) {
 		struct context ctx = {0};
 		store_open(&ctx, one);
 		_cleanup_free_ char *text = note_get(&ctx, NOTE_PARAMETERS);
@@ -81,7 +81,7 @@ int offline_overview(const char *only, const char *typed, bool named, struct ove
 	_cleanup_free_ char *name = str_dup(only ? only : "restore"), *lines = parameters_stored(only, &name, &count),
 			    *instance = str_printf("OCF_RESOURCE_INSTANCE=%s", name);
 	words_add_one(&stored, instance);
-	for (char *rest = NULL, *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+	for (char *rest = nullptr, *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(nullptr, "\n", &rest))
 		words_add_one(&stored, line);
 	if (count > 1)
 		return error_set(err, OCF_ERR_ARGS, "There are several databases: name one with --database.");

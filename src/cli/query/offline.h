@@ -1,6 +1,5 @@
 /* offline.h - what this node knows by itself, while Pacemaker does not answer. */
-#ifndef SYSTOLE_CLI_QUERY_OFFLINE_H
-#define SYSTOLE_CLI_QUERY_OFFLINE_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -10,6 +9,4 @@ void offline_print(void);
 void suspension_print(const char *resource);
 /* Makes an overview of one database without nodes, for a machine without Pacemaker. It has the `typed` parameters, which may be NULL, over
  * those that this machine has stored for the resource `only`, or for its only one. Fails without an archive, unless one is `named`. */
-int offline_overview(const char *only, const char *typed, bool named, struct overview *ret, struct error *err);
-
-#endif
+[[nodiscard]] int offline_overview(const char *only, const char *typed, bool named, struct overview *ret, struct error *err);

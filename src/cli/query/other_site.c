@@ -22,11 +22,11 @@ static int server_ask(struct context *ctx, struct sql *sql, uint64_t identity, s
 	struct peer_facts site = {0};
 	struct server_version version;
 	const char *info = sql_server_info(sql);
-	ctx->dialect = info && server_version_parse(info, &version) ? dialect_for(&version) : NULL;
+	ctx->dialect = info && server_version_parse(info, &version) ? dialect_for(&version) : nullptr;
 	if (!ctx->dialect)
 		return error_set(&answer->err, OCF_ERR_GENERIC, "its version is not supported");
 	int rc = site_ask(ctx, sql, &site, &answer->err);
-	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &answer->err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &answer->err, nullptr) != SQL_OK)
 		return -1;
 	enum tri read_only = tri_read_only(sql_value(&rows, 0, "read_only"));
 	answer->writable = read_only ? tri_of(read_only == TRI_NO) : TRI_UNKNOWN;
@@ -43,7 +43,7 @@ static int server_ask(struct context *ctx, struct sql *sql, uint64_t identity, s
 static bool server_greets(const struct context *ctx, const struct peer_facts *site, uint64_t deadline_ms)
 {
 	const struct sql_target target = {.host = site->address, .port = (unsigned int)site->port, .user = ctx->credentials.site.user};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error ignored;
 	enum sql_outcome outcome = clock_left_ms(deadline_ms) ? sql_open(&target, deadline_ms, &sql, &ignored) : SQL_UNKNOWN;
 	sql_close(sql);
@@ -54,7 +54,7 @@ struct site_answer other_site_ask(const struct database *database, const char *h
 {
 	_cleanup_(context_close) struct context ctx = {0};
 	struct site_answer answer = {0};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	if (parameters_open(&ctx, database->parameters, &answer.err) || context_read_credentials(&ctx, &answer.err))
 		return answer;
 	const struct peer_facts site = {
@@ -80,11 +80,11 @@ void other_site_gather(struct database *database)
 	struct site_view *site = &database->site;
 	if (!site->address)
 		return;
-	struct site_answer answer = other_site_ask(database, NULL, GATHER_MS);
+	struct site_answer answer = other_site_ask(database, nullptr, GATHER_MS);
 	gtid_set_free(site->position);
 	site->position = answer.position;
 	site->epoch = answer.epoch;
-	str_set(&site->error, answer.position ? NULL : answer.err.sentence);
+	str_set(&site->error, answer.position ? nullptr : answer.err.sentence);
 }
 
 void other_nodes_gather(const struct overview *overview, struct database *database)

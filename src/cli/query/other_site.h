@@ -1,6 +1,5 @@
 /* other_site.h - asks the servers of the other site, with the account of the section [site]. Changes nothing. */
-#ifndef SYSTOLE_CLI_QUERY_OTHER_SITE_H
-#define SYSTOLE_CLI_QUERY_OTHER_SITE_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -21,5 +20,3 @@ void other_site_gather(struct database *database);
 /* Asks the other site's nodes if its address is silent and no node here replicates, and stores what they have in database->site.held. A site
  * without a primary may have no address, and all the same the last writes. It takes up to four seconds. */
 void other_nodes_gather(const struct overview *overview, struct database *database);
-
-#endif

@@ -33,7 +33,7 @@ static bool probe_connect(struct probe *probe)
 static bool epoch_read(struct probe *probe)
 {
 	struct sql_rows rows = {0};
-	if (context_query(probe->ctx, probe->sql, STATEMENT_DATA_EPOCH, &rows, &probe->err, NULL) != SQL_OK)
+	if (context_query(probe->ctx, probe->sql, STATEMENT_DATA_EPOCH, &rows, &probe->err, nullptr) != SQL_OK)
 		return false;
 	probe->epoch = number_or(sql_value(&rows, 0, "epoch"), 0);
 	sql_rows_clear(&rows);
@@ -44,7 +44,7 @@ static bool row_send(struct probe *probe)
 {
 	_cleanup_free_ char *number = str_printf("%zu", probe->sent);
 	bool done = context_run(probe->ctx, probe->sql, STATEMENT_DRILL_PROBE, &probe->err, "drill", probe->drill, "number", number,
-				NULL) == SQL_OK;
+				nullptr) == SQL_OK;
 	probe->acknowledged = mem_grow(probe->acknowledged, probe->sent + 1, sizeof(*probe->acknowledged));
 	probe->acknowledged[probe->sent++] = done;
 	return done;
@@ -63,7 +63,7 @@ bool probe_write(struct probe *probe)
 	if (written && (!is_new || epoch_read(probe)))
 		return true;
 	sql_close(probe->sql);
-	probe->sql = NULL;
+	probe->sql = nullptr;
 	return false;
 }
 
@@ -72,7 +72,7 @@ int probe_verify(struct probe *probe, size_t *ret_lost, struct error *err)
 	struct sql_rows rows = {0};
 	probe->ctx->answer_ms = VERIFY_MS;
 	probe->ctx->deadline_ms = clock_now_ms() + VERIFY_MS;
-	if (context_query(probe->ctx, probe->sql, STATEMENT_DRILL_PROBES, &rows, err, "drill", probe->drill, NULL) != SQL_OK)
+	if (context_query(probe->ctx, probe->sql, STATEMENT_DRILL_PROBES, &rows, err, "drill", probe->drill, nullptr) != SQL_OK)
 		return -1;
 	*ret_lost = probe->count;
 	for (size_t i = 0; i < rows.rows; i++) {
@@ -81,7 +81,7 @@ int probe_verify(struct probe *probe, size_t *ret_lost, struct error *err)
 	}
 	sql_rows_clear(&rows);
 	if (!*ret_lost)
-		(void)context_run(probe->ctx, probe->sql, STATEMENT_DRILL_FORGET, &probe->err, NULL);
+		(void)context_run(probe->ctx, probe->sql, STATEMENT_DRILL_FORGET, &probe->err, nullptr);
 	return 0;
 }
 

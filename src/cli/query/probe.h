@@ -1,8 +1,6 @@
 /* probe.h - the test client of `systole drill`. It writes numbered rows, and remembers which were acknowledged. */
-#ifndef SYSTOLE_CLI_QUERY_PROBE_H
-#define SYSTOLE_CLI_QUERY_PROBE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -27,7 +25,5 @@ struct probe {
 /* Writes one test row, and tells whether it was acknowledged. After a failure the next call reconnects. */
 bool probe_write(struct probe *probe);
 /* Counts the acknowledged test rows that are lost, and deletes all if none is. It needs the connection of a successful probe_write(). */
-int probe_verify(struct probe *probe, size_t *ret_lost, struct error *err);
+[[nodiscard]] int probe_verify(struct probe *probe, size_t *ret_lost, struct error *err);
 void probe_clear(struct probe *probe);
-
-#endif

@@ -22,18 +22,18 @@ enum {
 
 static struct sql *server_connect(struct context *ctx, const struct peer_facts *server, enum sql_outcome *ret_outcome)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct server_version version;
 	struct error ignored;
 	*ret_outcome = server->address ? context_connect_peer(ctx, server, clock_now_ms() + ctx->answer_ms, &sql, &ignored) : SQL_UNKNOWN;
 	if (*ret_outcome != SQL_OK)
-		return NULL;
+		return nullptr;
 	const char *info = sql_server_info(sql);
-	ctx->dialect = info && server_version_parse(info, &version) ? dialect_for(&version) : NULL;
+	ctx->dialect = info && server_version_parse(info, &version) ? dialect_for(&version) : nullptr;
 	if (ctx->dialect)
 		return sql;
 	sql_close(sql);
-	return NULL;
+	return nullptr;
 }
 
 struct sql *server_open(struct context *ctx, const struct node_view *node)
@@ -45,7 +45,7 @@ struct sql *server_open(struct context *ctx, const struct node_view *node)
 static bool rows_ask(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret)
 {
 	struct error ignored;
-	return context_query(ctx, sql, statement, ret, &ignored, NULL) == SQL_OK;
+	return context_query(ctx, sql, statement, ret, &ignored, nullptr) == SQL_OK;
 }
 
 /* Tells whether a session's state, the column `awaited`, is one in which all writes wait. MySQL's backup lock holds up only DDL. */
@@ -76,7 +76,7 @@ static uint64_t longest_wait_s(struct context *ctx, struct sql *sql, uint64_t *s
 static char *executed_ask(struct context *ctx, struct sql *sql)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	return rows_ask(ctx, sql, STATEMENT_OBSERVE, &rows) ? str_dup(sql_value(&rows, 0, "executed")) : NULL;
+	return rows_ask(ctx, sql, STATEMENT_OBSERVE, &rows) ? str_dup(sql_value(&rows, 0, "executed")) : nullptr;
 }
 
 /* Returns for how long writes have been stuck, or 0. A statement that is old and waits is not enough:
@@ -98,7 +98,7 @@ static void commits_ask(struct context *ctx, struct sql *sql, struct server_answ
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	bool enabled;
-	const char *text = rows_ask(ctx, sql, STATEMENT_SEMISYNC, &rows) ? sql_value(&rows, 0, "source_enabled") : NULL;
+	const char *text = rows_ask(ctx, sql, STATEMENT_SEMISYNC, &rows) ? sql_value(&rows, 0, "source_enabled") : nullptr;
 	if (text && parse_bool(text, &enabled)) {
 		answer->semi_sync = tri_of(enabled);
 		answer->acknowledgers_needed = enabled ? number_or(sql_value(&rows, 0, "wait_count"), 1) : 0;

@@ -1,6 +1,5 @@
 /* servers.h - asks the nodes' servers how they are. It only reads, and draws no conclusion. */
-#ifndef SYSTOLE_CLI_QUERY_SERVERS_H
-#define SYSTOLE_CLI_QUERY_SERVERS_H
+#pragma once
 
 #include "cli/view/overview.h"
 #include "run/node/context.h"
@@ -10,5 +9,3 @@
 void servers_ask(struct database *database);
 /* Connects to a node's server with the replication account, and sets ctx->dialect. Returns NULL on failure or after ctx->answer_ms. */
 struct sql *server_open(struct context *ctx, const struct node_view *node);
-
-#endif

@@ -104,7 +104,7 @@ static struct setting *setting_find(const struct settings *settings, const char 
 		if (str_equal(settings->items[i].name, name) &&
 		    (!is_listed(accumulating, name) || str_equal(settings->items[i].value, value)))
 			return &settings->items[i];
-	return NULL;
+	return nullptr;
 }
 
 static void setting_put(struct settings *settings, const char *name, const char *value, const char *line)
@@ -140,7 +140,7 @@ void settings_add_options(struct settings *settings, const char *printed)
 		const char *end = strstr(at + 2, " --");
 		_cleanup_free_ char *option = str_ndup(at, end ? (size_t)(end - at) : strlen(at));
 		option_add(settings, option);
-		at = end ? end + 1 : NULL;
+		at = end ? end + 1 : nullptr;
 	}
 }
 
@@ -148,11 +148,11 @@ void settings_add_options(struct settings *settings, const char *printed)
 static void flags_add(struct settings *settings, const char *name, const char *value)
 {
 	_cleanup_free_ char *flags = str_dup(value);
-	char *rest = NULL;
-	for (const char *flag = strtok_r(flags, ",", &rest); flag; flag = strtok_r(NULL, ",", &rest)) {
+	char *rest = nullptr;
+	for (const char *flag = strtok_r(flags, ",", &rest); flag; flag = strtok_r(nullptr, ",", &rest)) {
 		size_t length = strcspn(flag, "=");
 		_cleanup_free_ char *whole = str_printf("%s %.*s", name, (int)length, flag);
-		setting_put(settings, whole, flag + length + (flag[length] == '='), NULL);
+		setting_put(settings, whole, flag + length + (flag[length] == '='), nullptr);
 	}
 }
 
@@ -160,8 +160,8 @@ static void flags_add(struct settings *settings, const char *name, const char *v
 static void character_set_add(struct settings *settings, const char *name, const char *value)
 {
 	bool old_name = str_equal(value, "utf8") || str_starts(value, "utf8_");
-	_cleanup_free_ char *renamed = old_name ? str_printf("utf8mb3%s", value + strlen("utf8")) : NULL;
-	setting_put(settings, name, old_name ? renamed : value, NULL);
+	_cleanup_free_ char *renamed = old_name ? str_printf("utf8mb3%s", value + strlen("utf8")) : nullptr;
+	setting_put(settings, name, old_name ? renamed : value, nullptr);
 }
 
 static bool is_compared_variable(const char *name)
@@ -174,16 +174,16 @@ void settings_add_variable(struct settings *settings, const char *name, const ch
 	if (str_equal(name, "optimizer_switch") && value)
 		flags_add(settings, name, value);
 	else if (str_equal(name, SCHEDULER_VARIABLE)) /* ON and OFF change with the role */
-		setting_put(settings, name, str_equal(value, "DISABLED") ? value : "available", NULL);
+		setting_put(settings, name, str_equal(value, "DISABLED") ? value : "available", nullptr);
 	else if (is_compared_variable(name) && value && is_listed("character_set_* collation_*", name))
 		character_set_add(settings, name, value);
 	else if (is_compared_variable(name))
-		setting_put(settings, name, value ? value : "", NULL);
+		setting_put(settings, name, value ? value : "", nullptr);
 }
 
 void settings_add_zones(struct settings *settings, const char *own_effect, const char *system_effect)
 {
-	struct setting *own = setting_find(settings, "time_zone", NULL), *system = setting_find(settings, SYSTEM_ZONE_VARIABLE, NULL);
+	struct setting *own = setting_find(settings, "time_zone", nullptr), *system = setting_find(settings, SYSTEM_ZONE_VARIABLE, nullptr);
 	if (!own || !system)
 		return;
 	str_set(&own->effect, own_effect);
@@ -196,7 +196,7 @@ void settings_add_plugin(struct settings *settings, const char *name)
 	if (str_equal(name, "auth_socket")) /* the resource agent loads it */
 		return;
 	_cleanup_free_ char *whole = str_printf("plugin %s", name);
-	setting_put(settings, whole, "active", NULL);
+	setting_put(settings, whole, "active", nullptr);
 	setting_find(settings, whole, "active")->plugin = true;
 }
 
@@ -261,7 +261,7 @@ struct differences settings_compare(const struct settings *source, const struct 
 	}
 	for (size_t i = 0; i < target->count; i++)
 		if (is_missed(&target->items[i]) && !setting_find(source, target->items[i].name, target->items[i].value))
-			difference_add(&found, NULL, &target->items[i]);
+			difference_add(&found, nullptr, &target->items[i]);
 	return found;
 }
 

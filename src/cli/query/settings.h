@@ -1,9 +1,7 @@
 /* settings.h - compares the settings of two servers: their options, or their global variables. It leaves out what is each node's own and what the
  * resource agent sets. Pure. */
-#ifndef SYSTOLE_CLI_QUERY_SETTINGS_H
-#define SYSTOLE_CLI_QUERY_SETTINGS_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SYSTEM_ZONE_VARIABLE "system_time_zone"
@@ -62,5 +60,3 @@ bool setting_affects_clients(const char *name);
 bool setting_is_secret(const char *name);
 /* Returns whether two values mean the same, such as 64M and 67108864, or ON and 1. */
 bool setting_values_equal(const char *one, const char *other);
-
-#endif

@@ -19,8 +19,8 @@
 static int effects_read(struct context *ctx, struct sql *sql, struct settings *settings, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows zones = {0}, plugins = {0};
-	if (context_query(ctx, sql, STATEMENT_SITE_ZONES, &zones, err, NULL) != SQL_OK ||
-	    context_query(ctx, sql, STATEMENT_SITE_PLUGINS, &plugins, err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_SITE_ZONES, &zones, err, nullptr) != SQL_OK ||
+	    context_query(ctx, sql, STATEMENT_SITE_PLUGINS, &plugins, err, nullptr) != SQL_OK)
 		return -1;
 	settings_add_zones(settings, sql_value(&zones, 0, "own"), sql_value(&zones, 0, "host"));
 	for (size_t i = 0; i < plugins.rows; i++)
@@ -32,7 +32,7 @@ int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, s
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	const struct sysvars *const by_role[] = {&ctx->config.promoted_sysvars, &ctx->config.unpromoted_sysvars};
-	if (context_query(ctx, sql, STATEMENT_SITE_VARIABLES, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_SITE_VARIABLES, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	if (!rows.rows)
 		return error_set(err, OCF_ERR_GENERIC, "the server shows no variables");
@@ -43,7 +43,7 @@ int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, s
 		settings_clear(ret);
 		return -1;
 	}
-	for (size_t role = 0; role < ARRAY_LENGTH(by_role); role++)
+	for (size_t role = 0; role < countof(by_role); role++)
 		for (size_t i = 0; i < by_role[role]->count; i++)
 			settings_remove(ret, by_role[role]->items[i].name);
 	return 0;
@@ -70,7 +70,7 @@ static const struct setting *rule_find(const struct settings *variables, const c
 		if (str_starts(name, POLICY) && name[strlen(POLICY)] && str_equal(name + strlen(POLICY) + 1, rule))
 			return &variables->items[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static const struct setting *rule_broken(const struct settings *variables, const char *password)
@@ -89,23 +89,23 @@ static const struct setting *rule_broken(const struct settings *variables, const
 		      {"mixed_case_count", upper < lower ? upper : lower},
 		      {"number_count", digits},
 		      {"special_char_count", length - upper - lower - digits}};
-	for (size_t i = 0; policy && i < (str_equal(policy->value, "LOW") ? 1 : ARRAY_LENGTH(counts)); i++) {
+	for (size_t i = 0; policy && i < (str_equal(policy->value, "LOW") ? 1 : countof(counts)); i++) {
 		const struct setting *rule = rule_find(variables, counts[i].rule);
 		if (rule && counts[i].count < number_or(rule->value, 0))
 			return rule;
 	}
-	return NULL;
+	return nullptr;
 }
 
 char *why_not_accept_passwords(const struct settings *variables, const struct credentials *credentials)
 {
 	const struct account *const accounts[] = {&credentials->administration, &credentials->replication, &credentials->site};
-	for (size_t i = 0; i < ARRAY_LENGTH(accounts); i++) {
+	for (size_t i = 0; i < countof(accounts); i++) {
 		const struct account *account = accounts[i];
 		bool is_set = account->user && account->password && !str_equal(account->user, "root");
-		const struct setting *rule = is_set ? rule_broken(variables, account->password) : NULL;
+		const struct setting *rule = is_set ? rule_broken(variables, account->password) : nullptr;
 		if (rule)
 			return str_printf("the password of %s does not satisfy %s=%.20s", account->user, rule->name, rule->value);
 	}
-	return NULL;
+	return nullptr;
 }

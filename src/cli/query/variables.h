@@ -1,8 +1,5 @@
 /* variables.h - reads the global variables of running servers, compares them, and judges passwords by the policy in them. It changes nothing. */
-#ifndef SYSTOLE_CLI_QUERY_VARIABLES_H
-#define SYSTOLE_CLI_QUERY_VARIABLES_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "base/error.h"
 #include "cli/query/settings.h"
@@ -12,12 +9,10 @@
 
 /* Reads a server's global variables that should be equal on all nodes, with the effect of its time zones, and its plugins. Variables that
  * the resource's parameters set for a role are left out. An empty answer is an error. */
-int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, struct error *err);
+[[nodiscard]] int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, struct error *err);
 /* Describes in one line the variables that differ between two servers: either those that affect clients, or the others. Returns NULL if
  * there are none. The caller frees. */
 char *variables_differing(const char *source, const struct settings *its, const char *target, const struct settings *own,
 			  bool affecting_clients);
 /* Returns which length or count rule of validate_password an account's password breaks, or NULL. It skips root. The caller frees. */
 char *why_not_accept_passwords(const struct settings *variables, const struct credentials *credentials);
-
-#endif

@@ -17,18 +17,18 @@ static void *answer_await(void *statement)
 	_cleanup_free_ char *text = statement;
 	sigset_t signals;
 	sigfillset(&signals);
-	pthread_sigmask(SIG_BLOCK, &signals, NULL);
+	pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 	while (sql_run(connection, text, UINT64_MAX, &(struct error){0}) == SQL_OK)
 		continue;
 	ended_ms = clock_now_ms();
-	return NULL;
+	return nullptr;
 }
 
 bool waiter_start(struct context *ctx, const struct peer_facts *server)
 {
 	pthread_t thread;
 	return context_connect_peer(ctx, server, clock_now_ms() + CONNECT_MS, &connection, &ctx->last) == SQL_OK &&
-	       pthread_create(&thread, NULL, answer_await, str_dup(dialect_statement(ctx->dialect, STATEMENT_DRILL_WAIT))) == 0 &&
+	       pthread_create(&thread, nullptr, answer_await, str_dup(dialect_statement(ctx->dialect, STATEMENT_DRILL_WAIT))) == 0 &&
 	       pthread_detach(thread) == 0;
 }
 

@@ -1,6 +1,5 @@
 /* waiter.h - the second client of `systole drill`, which waits for an answer without a timeout, as most applications do. */
-#ifndef SYSTOLE_CLI_QUERY_WAITER_H
-#define SYSTOLE_CLI_QUERY_WAITER_H
+#pragma once
 
 #include "run/node/context.h"
 
@@ -8,5 +7,3 @@
 bool waiter_start(struct context *ctx, const struct peer_facts *server);
 /* Returns when the connection got its error, or 0 while it waits. */
 uint64_t waiter_ended_ms(void);
-
-#endif

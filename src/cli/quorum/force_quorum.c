@@ -72,7 +72,7 @@ static int silence_check(struct job *job, const struct force *force)
 	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
 	if (!force->listed)
 		return 0;
-	if (cluster_nodes_query(NULL, &nodes, clock_now_ms() + WAIT_ANSWER_MS, &job->err))
+	if (cluster_nodes_query(nullptr, &nodes, clock_now_ms() + WAIT_ANSWER_MS, &job->err))
 		return -1;
 	for (size_t i = 0; i < nodes.count; i++)
 		if (nodes.items[i].member && str_in_list(force->names, nodes.items[i].name))
@@ -112,7 +112,7 @@ static int virtual_ip_check(struct job *job, const struct force *force)
 /* Returns the lost node that a typed name means, in any case and also without its domain, or NULL. */
 static const char *lost_find(const struct force *force, const char *typed)
 {
-	const char *found = NULL;
+	const char *found = nullptr;
 	size_t length = strlen(typed), count = 0;
 	for (size_t i = 0; i < force->lost.count; i++) {
 		const char *name = force->lost.items[i];
@@ -121,7 +121,7 @@ static const char *lost_find(const struct force *force, const char *typed)
 		if (strncasecmp(name, typed, length) == 0 && name[length] == '.' && !count++)
 			found = name;
 	}
-	return count == 1 ? found : NULL;
+	return count == 1 ? found : nullptr;
 }
 
 /* Refuses unless the request names all lost nodes, and no other. */
@@ -207,14 +207,14 @@ static int lost_declare(const struct job_step *step)
 	job->failure = JOB_REFUSED;
 	if (silence_check(job, force))
 		return -1;
-	job->failure = NULL;
-	if (promotion_limit(job, force, NULL))
+	job->failure = nullptr;
+	if (promotion_limit(job, force, nullptr))
 		return -1;
 	for (size_t i = 0; i < force->lost.count; i++) {
 		const char *name = force->lost.items[i];
 		const struct node_view *node = database_node(job->database, name);
 		_cleanup_free_ char *property = str_printf(LOST_PROPERTY, name, job->database->name),
-				    *addresses = corosync_lists(force->corosync, name) ? node_addresses(force->corosync, name) : NULL;
+				    *addresses = corosync_lists(force->corosync, name) ? node_addresses(force->corosync, name) : nullptr;
 		_cleanup_free_ char *role = str_printf(LOST_ROLE_PROPERTY, name, job->database->name);
 		if ((node && lost_property_put(job, role, node_is_witness(node) ? "witness" : "database")) ||
 		    (!str_empty(addresses) && lost_property_put(job, property, addresses)) ||
@@ -227,7 +227,7 @@ static int lost_declare(const struct job_step *step)
 /* Gives all members a corosync.conf without the lost nodes, and a new key. This node's comes last, because a new run goes by it. */
 static int corosync_files_replace(struct job *job, const struct force *force)
 {
-	_cleanup_(secret_free) char *key = NULL;
+	_cleanup_(secret_free) char *key = nullptr;
 	char stamp[17];
 	clock_stamp(stamp);
 	_cleanup_free_ char *text = nodelist_without(force->corosync, force->names, force->fenced),
@@ -237,15 +237,14 @@ static int corosync_files_replace(struct job *job, const struct force *force)
 		return -1;
 	const char *const *call = WORDS("corosync_replace", text, keyfile ? keyfile : "/etc/corosync/authkey", key, saved);
 	for (size_t i = 0; i < force->members.count; i++)
-		if (!str_equal(force->members.items[i], force->self) && remote_run(force->members.items[i], call, NULL, &job->err))
+		if (!str_equal(force->members.items[i], force->self) && remote_run(force->members.items[i], call, nullptr, &job->err))
 			return -1;
-	return remote_run(force->self, call, NULL, &job->err);
+	return remote_run(force->self, call, nullptr, &job->err);
 }
 
-static char *why_not_quorate(const struct job *job, const struct node_view *node)
+static char *why_not_quorate(const struct job *job, const struct node_view *)
 {
-	(void)node;
-	return job->overview.quorum ? NULL : str_dup("Corosync has no quorum yet: corosync-quorumtool");
+	return job->overview.quorum ? nullptr : str_dup("Corosync has no quorum yet: corosync-quorumtool");
 }
 
 static int corosync_shrink(const struct job_step *step)
@@ -258,7 +257,7 @@ static int corosync_shrink(const struct job_step *step)
 		return -1;
 	/* A reload does not lower expected votes that the old file had set, or that another member has told. */
 	(void)program_call(WORDS("corosync-quorumtool", "-e", votes), &job->err);
-	return job_wait(job, NULL, why_not_quorate, WAIT_SOON_MS);
+	return job_wait(job, nullptr, why_not_quorate, WAIT_SOON_MS);
 }
 
 static int pacemaker_shrink(const struct job_step *step)
@@ -272,9 +271,9 @@ static int pacemaker_shrink(const struct job_step *step)
 
 static int voter_make(const struct job_step *step)
 {
-	if (node_attribute_put(step->job, step->node, "delay", NULL, LIFETIME_FOREVER))
+	if (node_attribute_put(step->job, step->node, "delay", nullptr, LIFETIME_FOREVER))
 		return -1;
-	return node_attribute_put(step->job, step->node, "source", NULL, LIFETIME_FOREVER);
+	return node_attribute_put(step->job, step->node, "source", nullptr, LIFETIME_FOREVER);
 }
 
 static char *why_not_read_only(const struct job *job, const struct node_view *node)
@@ -284,7 +283,7 @@ static char *why_not_read_only(const struct job *job, const struct node_view *no
 		return starting ? starting : str_dup(node->failure);
 	return node->published.role == ROLE_PRIMARY	 ? str_dup("it is still the primary")
 	       : node->published.role == ROLE_RECOVERING ? str_dup("its server is recovering")
-							 : NULL;
+							 : nullptr;
 }
 
 static int servers_wait(const struct job_step *step)
@@ -295,7 +294,7 @@ static int servers_wait(const struct job_step *step)
 		if (node_survives(database_node(job->database, force->members.items[i])) &&
 		    job_wait(job, force->members.items[i], why_not_read_only, SETTLE_MS))
 			return -1;
-	_cleanup_gtid_ struct gtid_set *position = NULL;
+	_cleanup_gtid_ struct gtid_set *position = nullptr;
 	if (survivor_apply_relay_log(job, &position))
 		return -1;
 	for (size_t i = 0; i < job->database->count; i++)
@@ -334,7 +333,7 @@ static int record_store(const struct job_step *step)
 
 static char *why_not_primary(const struct job *job, const struct node_view *node)
 {
-	char *unfit = node == database_primary(job->database) ? NULL : why_not_promotable(job->database, node);
+	char *unfit = node == database_primary(job->database) ? nullptr : why_not_promotable(job->database, node);
 	return unfit || node == database_primary(job->database) ? unfit : str_dup("it is not promoted yet");
 }
 
@@ -347,13 +346,13 @@ static int self_promote(const struct job_step *step)
 static int constraint_drop(const struct job_step *step)
 {
 	_cleanup_free_ char *id = str_printf(FORCE_ID "%s", step->job->database->name);
-	return constraints_delete(step->job, id, NULL);
+	return constraints_delete(step->job, id, nullptr);
 }
 
 static int force_finish(const struct job_step *step)
 {
 	struct job *job = step->job;
-	return survivor_mark(job) || job_wait(job, NULL, why_not_reachable, WAIT_SOON_MS) ? -1 : constraint_drop(step);
+	return survivor_mark(job) || job_wait(job, nullptr, why_not_reachable, WAIT_SOON_MS) ? -1 : constraint_drop(step);
 }
 
 /* --- The command --- */
@@ -361,17 +360,17 @@ static int force_finish(const struct job_step *step)
 static void steps_add(struct job *job, struct force *force)
 {
 	job_leaves(job, "No node that is here can be promoted. " JOB_AGAIN);
-	job_add(job, lost_declare, force, NULL, "Declare lost: %s", force->names);
-	job_add(job, corosync_shrink, force, NULL, "Remove the lost nodes from corosync.conf, and change its key: there is no way back");
-	job_add(job, pacemaker_shrink, force, NULL, "Remove the lost nodes from Pacemaker");
+	job_add(job, lost_declare, force, nullptr, "Declare lost: %s", force->names);
+	job_add(job, corosync_shrink, force, nullptr, "Remove the lost nodes from corosync.conf, and change its key: there is no way back");
+	job_add(job, pacemaker_shrink, force, nullptr, "Remove the lost nodes from Pacemaker");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++)
 		if (node_survives(node) && node->non_voting && survivors_all_vote(job->database, force->self))
-			job_add(job, voter_make, NULL, node->name, "Make %s a voter%s", node->name,
+			job_add(job, voter_make, nullptr, node->name, "Make %s a voter%s", node->name,
 				node->delayed ? ". What it has received is applied only after its replication delay" : "");
-	job_add(job, servers_wait, force, NULL, "Wait until the server is up and read-only, and has applied its relay log");
-	job_add(job, record_store, force, NULL, "Record that only the nodes that are here vote");
+	job_add(job, servers_wait, force, nullptr, "Wait until the server is up and read-only, and has applied its relay log");
+	job_add(job, record_store, force, nullptr, "Record that only the nodes that are here vote");
 	job_leaves(job, "Only %s can be promoted. " JOB_AGAIN, force->self);
-	job_add(job, self_promote, force, NULL, "Promote %s", force->self);
+	job_add(job, self_promote, force, nullptr, "Promote %s", force->self);
 }
 
 static void risks_print(const struct job *job, const struct force *force)
@@ -391,7 +390,7 @@ static void risks_print(const struct job *job, const struct force *force)
 static int call_off(struct job *job)
 {
 	job_say("An earlier run was interrupted, and since then enough nodes have come back. No node is declared lost.");
-	job_add(job, constraint_drop, NULL, NULL, "Remove the constraint that the earlier run has left");
+	job_add(job, constraint_drop, nullptr, nullptr, "Remove the constraint that the earlier run has left");
 	return job_run(job) ? -1 : job_say("Done: any node can be promoted again.");
 }
 
@@ -430,7 +429,7 @@ int force_quorum_command(struct job *job)
 		steps_add(job, &force);
 	}
 	job_leaves(job, "%s is the primary, and no other node can be promoted. " JOB_AGAIN, force.self);
-	job_add(job, force_finish, &force, NULL,
+	job_add(job, force_finish, &force, nullptr,
 		"Write the row by which a lost node knows that it must not start, and wait for the virtual IP");
 	if (job_run(job))
 		return -1;

@@ -49,7 +49,7 @@ static char *why_not_usable(const struct context *ctx, const struct facts *facts
 		    "this node cannot apply what it has received: %.300s. Fix that first: see \"The relay log cannot be applied\" in "
 		    "the guide",
 		    facts->server.applier_error);
-	return NULL;
+	return nullptr;
 }
 
 /* Returns when a binary log or a relay log in the data directory was last written, or 0. */
@@ -58,7 +58,7 @@ static uint64_t logs_written_at(const char *datadir)
 	_cleanup_free_ char *pattern = str_printf("%s/*.[0-9][0-9][0-9][0-9][0-9][0-9]", datadir);
 	uint64_t least_ms = UINT64_MAX, age_ms;
 	glob_t found = {0};
-	(void)glob(pattern, 0, NULL, &found);
+	(void)glob(pattern, 0, nullptr, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		if (file_age_ms(found.gl_pathv[i], &age_ms) && age_ms < least_ms)
 			least_ms = age_ms;
@@ -68,7 +68,7 @@ static uint64_t logs_written_at(const char *datadir)
 
 static void own_data_print(const struct job *job, const char *self, const struct facts *facts)
 {
-	_cleanup_free_ char *position = facts->server.executed ? gtid_set_position(facts->server.executed) : NULL;
+	_cleanup_free_ char *position = facts->server.executed ? gtid_set_position(facts->server.executed) : nullptr;
 	_cleanup_strbuf_ struct strbuf text = {0};
 	uint64_t written_at = logs_written_at(job->ctx.config.datadir);
 	if (position)
@@ -90,7 +90,7 @@ int survivors_print(struct job *job, const char *self)
 	server_look(job, LOOK_USER_DATA, &facts);
 	own_data_print(job, self, &facts);
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		_cleanup_free_ char *position = node->published.position ? gtid_set_position(node->published.position) : NULL;
+		_cleanup_free_ char *position = node->published.position ? gtid_set_position(node->published.position) : nullptr;
 		if (node_survives(node) && !str_equal(node->name, self))
 			job_say("%s: %s%s.", node->name, position ? "has applied " : "its position is not known yet",
 				position ? position : "");
@@ -163,7 +163,7 @@ int survivor_mark(struct job *job)
 	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)local.primary_epoch),
 			    *reason = forced_reason(local.identity.cluster);
 	if (context_connect(ctx, ctx->deadline_ms, &job->err) != SQL_OK ||
-	    context_do(ctx, STATEMENT_MARK, &job->err, "epoch", epoch, "node", ctx->config.instance.node, "reason", reason, NULL))
+	    context_do(ctx, STATEMENT_MARK, &job->err, "epoch", epoch, "node", ctx->config.instance.node, "reason", reason, nullptr))
 		return error_wrap(&job->err, "the first write has failed");
 	return 0;
 }
@@ -174,7 +174,7 @@ static int resource_lost_check(const char *name, uint64_t end_ms, struct error *
 	_cleanup_(overview_clear) struct overview stored = {0};
 	_cleanup_(context_close) struct context ctx = {0}, files = {0};
 	store_open(&files, name);
-	if (offline_overview(name, NULL, true, &stored, err) || parameters_open(&ctx, stored.databases->parameters, err))
+	if (offline_overview(name, nullptr, true, &stored, err) || parameters_open(&ctx, stored.databases->parameters, err))
 		return lost_check(&files, err);
 	ctx.deadline_ms = clock_now_ms() + WAIT_SOON_MS;
 	return lost_ask_at_boot(&ctx, end_ms, err);
@@ -183,9 +183,9 @@ static int resource_lost_check(const char *name, uint64_t end_ms, struct error *
 int lost_node_check(struct job *job)
 {
 	_cleanup_free_ char *names = store_resources(STORE_LASTING);
-	char *rest = NULL;
+	char *rest = nullptr;
 	uint64_t end_ms = clock_now_ms() + NETWORK_MS;
-	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
+	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(nullptr, " ", &rest)) {
 		if (resource_lost_check(name, end_ms, &job->err)) {
 			job->failure = "Pacemaker must not start";
 			job->status = EXIT_LOST;

@@ -1,6 +1,5 @@
 /* force_quorum_server.h - what `systole force-quorum` asks of this node's server and files. All but the last need job_context(). */
-#ifndef SYSTOLE_CLI_QUORUM_FORCE_QUORUM_SERVER_H
-#define SYSTOLE_CLI_QUORUM_FORCE_QUORUM_SERVER_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -17,5 +16,3 @@ int survivor_await_instances(struct job *job, uint64_t instances);
 int survivor_mark(struct job *job);
 /* Is `systole force-quorum --check`: fails with exit status 3 if this node was declared lost. It needs no Pacemaker. */
 int lost_node_check(struct job *job);
-
-#endif

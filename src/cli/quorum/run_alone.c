@@ -25,7 +25,7 @@ static int waiver_request(const struct job_step *step)
 {
 	struct job *job = step->job;
 	for (struct wait wait = {.limit_ms = WAIT_SOON_MS}; wait_more(&wait);) {
-		const struct node_view *primary = job_refresh(job) ? database_primary(job->database) : NULL;
+		const struct node_view *primary = job_refresh(job) ? database_primary(job->database) : nullptr;
 		if (!primary || !str_equal(primary->name, step->node))
 			continue;
 		if (primary->published.record.waiver || !primary_waits_for_replicas(primary))
@@ -40,7 +40,7 @@ static char *why_not_released(const struct job *job, const struct node_view *nod
 {
 	if (node != database_primary(job->database))
 		return str_dup("it is not the primary any more");
-	return primary_waits_for_replicas(node) ? str_dup(node->trouble) : NULL;
+	return primary_waits_for_replicas(node) ? str_dup(node->trouble) : nullptr;
 }
 
 /* Pacemaker runs no agent on a node whose start has failed, so that node could not store the record. It does in one more start. */
@@ -63,8 +63,8 @@ int run_alone_command(struct job *job)
 		"That ends by itself when a replica has caught up.",
 		name);
 	job_leaves(job, "`systole` shows whether writes still wait. " JOB_AGAIN);
-	job_add(job, waiver_request, NULL, name, "Let %s run without replicas", name);
-	job_add(job, release_wait, NULL, name, "Wait until a majority of the nodes has recorded that, and writes go on");
+	job_add(job, waiver_request, nullptr, name, "Let %s run without replicas", name);
+	job_add(job, release_wait, nullptr, name, "Wait until a majority of the nodes has recorded that, and writes go on");
 	if (job_run(job))
 		return -1;
 	if (!database_primary(job->database)->published.record.waiver)

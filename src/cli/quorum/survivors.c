@@ -89,14 +89,14 @@ char *why_not_force(const struct overview *overview, const struct database *data
 		if (node_survives(node) && node->standby)
 			return str_printf("%s is in standby. First: crm_standby --node %s --delete", node->name, node->name);
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool force_is_needless(const struct overview *overview, const struct database *database, const char *corosync, const struct record *record)
 {
 	_cleanup_free_ char *unfinished = force_unfinished(overview, database),
-			    *first = unfinished ? str_ndup(unfinished, strcspn(unfinished, " ")) : NULL,
-			    *missing = missing_nodes(overview, database, NULL, record);
+			    *first = unfinished ? str_ndup(unfinished, strcspn(unfinished, " ")) : nullptr,
+			    *missing = missing_nodes(overview, database, nullptr, record);
 	return first && corosync_lists(corosync, first) && (!*missing || are_enough(overview, database, record));
 }
 

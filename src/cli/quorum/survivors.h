@@ -1,6 +1,5 @@
 /* survivors.h - what `systole force-quorum` decides about the nodes that are left of a cluster. Pure. */
-#ifndef SYSTOLE_CLI_QUORUM_SURVIVORS_H
-#define SYSTOLE_CLI_QUORUM_SURVIVORS_H
+#pragma once
 
 #include "cli/rules/constraints.h"
 #include "cli/view/overview.h"
@@ -22,5 +21,3 @@ char *loss_text(const struct database *database, const struct record *record, ui
 bool survivors_all_vote(const struct database *database, const char *self);
 /* Returns the record with which the survivors go on: it counts only them, and lets only `self` be promoted if that may have more. */
 struct record record_forced(const struct database *database, const char *self, const struct record *record, uint64_t promised);
-
-#endif

@@ -66,7 +66,7 @@ static void program_add(struct collection *collection, const char *title, const 
 			redact_function *redact)
 {
 	_cleanup_(words_clear) struct words words = {0};
-	_cleanup_(secret_free) char *output = str_dup(""), *errors = NULL;
+	_cleanup_(secret_free) char *output = str_dup(""), *errors = nullptr;
 	uint64_t left_ms = clock_left_ms(collection->deadline_ms);
 	struct error err = {.sentence = "not tried, because the report's time was over"};
 	for (const char *const *word = argv; *word; word++)
@@ -106,13 +106,13 @@ static void systole_add(struct collection *collection, const char *command, cons
 	ssize_t length = readlink("/proc/self/exe", self, sizeof(self) - 1);
 	self[length > 0 ? (size_t)length : strlen(self)] = '\0';
 	_cleanup_free_ char *title = str_printf("systole %s", command);
-	program_add(collection, title, WORDS(self, command, database ? "--database" : NULL, database), limit_ms, redact_screen);
+	program_add(collection, title, WORDS(self, command, database ? "--database" : nullptr, database), limit_ms, redact_screen);
 }
 
 /* Learns the secrets of a file that is itself left out. */
 static void secrets_learn(struct collection *collection, const char *path)
 {
-	_cleanup_(secret_free) char *text = path ? store_read(path, FILE_BYTES) : NULL;
+	_cleanup_(secret_free) char *text = path ? store_read(path, FILE_BYTES) : nullptr;
 	if (text)
 		redactor_learn_settings(&collection->redactor, text);
 }
@@ -120,7 +120,7 @@ static void secrets_learn(struct collection *collection, const char *path)
 /* Adds a configuration file, and learns its secrets. */
 static void settings_add(struct collection *collection, const char *path)
 {
-	_cleanup_(secret_free) char *text = NULL;
+	_cleanup_(secret_free) char *text = nullptr;
 	struct error err = {.sentence = "there is no such file"};
 	if (file_read(path, FILE_BYTES, &text, &err) || !text) {
 		part_miss(collection, path, err.sentence);
@@ -146,7 +146,7 @@ static void answer_add(struct collection *collection, struct context *ctx, const
 	_cleanup_strbuf_ struct strbuf text = {0};
 	_cleanup_free_ char *title = str_printf("%s of %s", what, ctx->config.instance.resource);
 	struct error err;
-	if (context_query(ctx, ctx->sql, statement, &rows, &err, NULL) != SQL_OK) {
+	if (context_query(ctx, ctx->sql, statement, &rows, &err, nullptr) != SQL_OK) {
 		part_miss(collection, title, err.sentence);
 		return;
 	}
@@ -212,7 +212,7 @@ static void database_add(struct collection *collection, const struct database *d
 
 static void cluster_add(struct collection *collection, const char *database, const char *cib)
 {
-	systole_add(collection, "--version", NULL, PART_MS);
+	systole_add(collection, "--version", nullptr, PART_MS);
 	tool_add(collection, WORDS("pacemakerd", "--version"));
 	program_add(collection, "corosync -v", WORDS("corosync", "-v"), PART_MS, redact_secrets);
 	tool_add(collection, WORDS("uname", "-srm"));

@@ -1,6 +1,5 @@
 /* collect.h - gets the parts of a report from this node, and puts them together. It changes nothing. */
-#ifndef SYSTOLE_CLI_REPORT_COLLECT_H
-#define SYSTOLE_CLI_REPORT_COLLECT_H
+#pragma once
 
 #include "base/str.h"
 #include "cli/job/request.h"
@@ -11,5 +10,3 @@
 /* Returns this node's redacted report, to be freed. `overview` has the databases, as far as they are known. Appends a line to `missing`
  * for each part that it could not get. */
 char *report_collect(const struct request *request, const struct overview *overview, const char *cib, struct strbuf *missing);
-
-#endif

@@ -9,7 +9,7 @@
 #include "core/setup/setup_words.h"
 
 #define DIGITS "0123456789"
-#define LIST(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define LIST(...) ((const char *const[]){__VA_ARGS__, nullptr})
 
 /* How the messages of a server begin that name only hosts, accounts and binary logs. */
 static const char *const *const about_connections =
@@ -105,7 +105,7 @@ static const char *server_message_end(const char *message, bool relayed)
 	if (!known && relayed)
 		return start;
 	for (at += prefix_length(start, LIST("InnoDB: ")); *at && !is_quote(message, at) && !prefix_length(at, before_values);) {
-		if (known ? *at == ':' && at[1] == ' ' : strchr(DIGITS ":=[(", *at) != NULL)
+		if (known ? *at == ':' && at[1] == ' ' : strchr(DIGITS ":=[(", *at) != nullptr)
 			break;
 		size_t name = known ? quoted_name_length(at) : 0;
 		at += name ? name : 1;
@@ -140,7 +140,7 @@ static size_t error_number_length(const char *at)
 static bool precedes_unknown(const char *line, const char *at)
 {
 	static const char *const secrets[] = {"password=", "passwd=", "pwd=", "secret=", "token=", "key=", "community=", "auth="};
-	for (size_t i = 0; i < ARRAY_LENGTH(secrets); i++)
+	for (size_t i = 0; i < countof(secrets); i++)
 		if (strncasecmp(at, secrets[i], strlen(secrets[i])) == 0)
 			return true;
 	if (str_starts(at, " output [ "))
@@ -163,20 +163,20 @@ static const char *foreign_setting_end(const char *at)
 	size_t verb = prefix_length(at, LIST(" doing create ", " doing modify ", " doing delete ", " doing move ", ": Setting "));
 	const char *name = at + verb, *end = verb ? name + strcspn(name, " =[") : "", *suffix = end;
 	if (*end != '=' && *end != '[')
-		return NULL;
+		return nullptr;
 	while (suffix > name && *suffix != '-')
 		suffix--;
 	bool known =
 	    prefix_length(name, LIST("systole-", "master-", "fail-count-", "last-failure-", "shutdown", "standby", "maintenance")) ||
 	    prefix_length(suffix, LIST("-state", "-reads", "-slowed", "-change"));
-	return known ? NULL : end;
+	return known ? nullptr : end;
 }
 
 /* If the failure of on_role_change is told at `at`, returns where the program's own output begins, which may have a provider's key. */
 static const char *program_output_start(const char *at)
 {
 	size_t length = prefix_length(at, LIST(") failed: exit status ", ") failed: signal ", ") failed: killed after "));
-	return length ? at + length + strspn(at + length, DIGITS) : NULL;
+	return length ? at + length + strspn(at + length, DIGITS) : nullptr;
 }
 
 /* Returns where the harmless part of a message of Systole, Pacemaker or the system ends. */
@@ -280,7 +280,7 @@ static const char *cluster_entry_end(const struct redactor *redactor, const char
 {
 	bool is_entry = has_shape(line, "Aaa 99 99:99:99") || has_shape(line, "Aaa  9 99:99:99") ||
 			prefix_length(line, LIST("INFO: ", "WARNING: ", "ERROR: "));
-	return is_entry ? message_end(redactor, line) : NULL;
+	return is_entry ? message_end(redactor, line) : nullptr;
 }
 
 /* Tells whether a line is a frame of a stack trace, as "/usr/sbin/mariadbd(handle_fatal_signal+0x409)[0x55d4]". */
@@ -291,16 +291,15 @@ static bool is_stack_frame(const char *line)
 	       str_equal(address + 3 + strspn(address + 3, DIGITS "abcdef"), "]");
 }
 
-static const char *server_entry_end(const struct redactor *redactor, const char *line)
+static const char *server_entry_end(const struct redactor *, const char *line)
 {
-	(void)redactor;
 	if (is_stack_frame(line))
 		return strchr(line, '\0');
 	if (!has_shape(line, "9999-99-99") && !has_shape(line, "999999 "))
-		return NULL;
+		return nullptr;
 	const char *at = line + strspn(line, DIGITS "-+:.TZ ");
 	size_t level = prefix_length(at, LIST("[Note] ", "[Warning] ", "[ERROR] ", "[System] ", "UTC - "));
-	return level ? server_message_end(at + level, false) : NULL;
+	return level ? server_message_end(at + level, false) : nullptr;
 }
 
 /* Redacts a log. `entry_end` returns where the harmless part of a line ends, or NULL for a line that is to be left out. */

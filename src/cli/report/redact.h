@@ -2,8 +2,7 @@
  *
  * Servers quote values without escaping them, and messages get truncated, so the end of a value cannot be found. A line is therefore
  * hidden from the first place where one may begin. */
-#ifndef SYSTOLE_CLI_REPORT_REDACT_H
-#define SYSTOLE_CLI_REPORT_REDACT_H
+#pragma once
 
 #include "core/setup/setup.h"
 
@@ -28,5 +27,3 @@ char *redact_screen(const struct redactor *redactor, const char *text);
 char *redact_cluster_log(const struct redactor *redactor, const char *text);
 /* Redacts the error log of a server. Lines that are neither the beginning of an entry nor part of a stack trace are only counted. */
 char *redact_server_log(const struct redactor *redactor, const char *text);
-
-#endif

@@ -56,7 +56,7 @@ static bool setting_is_harmless(const char *name, const char *value)
 	if (is_secret(name, value) || !strchr(value, '='))
 		return !is_secret(name, value) && value_is_plain(value);
 	_cleanup_(secret_free) char *list = str_dup(value);
-	for (char *rest = NULL, *item = strtok_r(list, " ,;", &rest); item; item = strtok_r(NULL, " ,;", &rest)) {
+	for (char *rest = nullptr, *item = strtok_r(list, " ,;", &rest); item; item = strtok_r(nullptr, " ,;", &rest)) {
 		char *equals = item + strspn(item, NAME_CHARACTERS);
 		if (*equals != '=')
 			return false;
@@ -109,7 +109,7 @@ static struct line line_next(const char **text)
 		return line;
 	line.name = str_ndup(line.text, length);
 	value = trimmed(value + 1);
-	char *closing = *value == '"' || *value == '\'' ? strrchr(value + 1, *value) : NULL;
+	char *closing = *value == '"' || *value == '\'' ? strrchr(value + 1, *value) : nullptr;
 	*(closing ? closing : value + strcspn(value, "#")) = '\0';
 	line.value = closing ? value + 1 : trimmed(value);
 	return line;
@@ -164,7 +164,7 @@ char *redact_settings(const struct redactor *redactor, const char *text)
 
 static xmlDoc *cib_parse(const char *text)
 {
-	return xmlReadMemory(text, (int)strlen(text), NULL, NULL,
+	return xmlReadMemory(text, (int)strlen(text), nullptr, nullptr,
 			     XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NOBLANKS);
 }
 
@@ -217,7 +217,7 @@ static char *pair_redact(const struct redactor *redactor, const xmlNode *pair, c
 {
 	const xmlNode *set = pair->parent, *owner = set->parent;
 	_cleanup_free_ char *name = attribute_of(pair, "name"),
-			    *provider = is_element(owner, "primitive") ? attribute_of(owner, "provider") : NULL;
+			    *provider = is_element(owner, "primitive") ? attribute_of(owner, "provider") : nullptr;
 	bool of_node = is_element(owner, "node transient_attributes"), harmless = setting_is_harmless(name, value);
 	if (is_element(owner, "transient_attributes") && name_matches(MESSAGE_NODE_ATTRIBUTES, name))
 		return message_redact(redactor, value);
@@ -232,7 +232,7 @@ static char *pair_redact(const struct redactor *redactor, const xmlNode *pair, c
 static char *attribute_redact(const struct redactor *redactor, const xmlNode *element, const char *name, const char *value)
 {
 	if (name_matches("*digest* description transition-*", name))
-		return NULL;
+		return nullptr;
 	if (str_equal(name, "exit-reason"))
 		return message_redact(redactor, value);
 	if (str_equal(name, "value") && is_element(element, "nvpair"))
@@ -267,7 +267,7 @@ static void element_redact(const struct redactor *redactor, xmlNode *element)
 char *redact_cib(const struct redactor *redactor, const char *text)
 {
 	xmlDoc *document = cib_parse(text);
-	xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
+	xmlNode *root = document ? xmlDocGetRootElement(document) : nullptr;
 	xmlBuffer *buffer = xmlBufferCreate();
 	if (!buffer)
 		abort();

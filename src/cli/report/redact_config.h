@@ -1,6 +1,5 @@
 /* redact_config.h - removes secrets from the CIB and from configuration files. Pure. A value is shown only if it is known to be harmless. */
-#ifndef SYSTOLE_CLI_REPORT_REDACT_CONFIG_H
-#define SYSTOLE_CLI_REPORT_REDACT_CONFIG_H
+#pragma once
 
 #include "cli/report/redact.h"
 
@@ -13,5 +12,3 @@ void redactor_learn_cib(struct redactor *redactor, const char *text);
 char *redact_settings(const struct redactor *redactor, const char *text);
 /* Redacts a CIB. What is no XML is hidden whole. The caller frees. */
 char *redact_cib(const struct redactor *redactor, const char *text);
-
-#endif

@@ -28,9 +28,9 @@ static void stored_databases_read(struct overview *overview)
 {
 	_cleanup_free_ char *names = store_resources(STORE_LASTING);
 	struct error ignored;
-	for (char *rest = NULL, *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
+	for (char *rest = nullptr, *name = strtok_r(names, " ", &rest); name; name = strtok_r(nullptr, " ", &rest)) {
 		struct overview one;
-		if (offline_overview(name, NULL, true, &one, &ignored))
+		if (offline_overview(name, nullptr, true, &one, &ignored))
 			continue;
 		overview->databases = mem_grow(overview->databases, overview->count + 1, sizeof(*overview->databases));
 		overview->databases[overview->count++] = one.databases[0];
@@ -43,7 +43,7 @@ static void stored_databases_read(struct overview *overview)
 static char *databases_find(struct overview *ret, struct strbuf *missing)
 {
 	struct error err;
-	if (overview_gather(NULL, ret, &err) == 0)
+	if (overview_gather(nullptr, ret, &err) == 0)
 		return str_dup(ret->cib);
 	char *cib = store_read(CIB_FILE, CIB_BYTES);
 	strbuf_addf(missing, "the live CIB: Pacemaker does not answer%s\n", cib ? ", so " CIB_FILE " is used" : "");
@@ -60,12 +60,13 @@ static void other_nodes_add(const struct request *request, const struct overview
 		strbuf_add(missing, "the other nodes: their names are not known here\n");
 	for (size_t i = 0; i < overview->size; i++) {
 		const char *node = overview->databases[0].nodes[i].name;
-		_cleanup_free_ char *text = NULL;
+		_cleanup_free_ char *text = nullptr;
 		struct error err;
 		if (node_is_here(node))
 			continue;
 		if (remote_run(
-			node, WORDS("timeout", limit, "systole", "report", "-", request->database ? "--database" : NULL, request->database),
+			node,
+			WORDS("timeout", limit, "systole", "report", "-", request->database ? "--database" : nullptr, request->database),
 			&text, &err) == 0)
 			strbuf_addf(out, "\n\n%s", text);
 		else
@@ -112,7 +113,7 @@ int report_command(const struct request *request)
 	char stamp[17], now[24];
 	clock_stamp(stamp);
 	clock_local(now);
-	_cleanup_free_ char *path = path_choose(str_empty(request->file) ? NULL : request->file, stamp);
+	_cleanup_free_ char *path = path_choose(str_empty(request->file) ? nullptr : request->file, stamp);
 	if (!to_output && path_exists(path) == PRESENCE_YES) {
 		fprintf(stderr, "%s exists already. Name another file, or none.\n", path);
 		return 1;
@@ -133,5 +134,5 @@ int report_command(const struct request *request)
 		       local_node_name(), stamp, now, missing.text ? missing.text : "nothing\n", parts, OR_EMPTY(others.text));
 	if (to_output)
 		return fputs(text, stdout) < 0 || fflush(stdout) ? 1 : 0;
-	return report_save(path, text, missing.length ? missing.text : NULL, overview.size > 1 && !request->ssh && !request->ssh_user);
+	return report_save(path, text, missing.length ? missing.text : nullptr, overview.size > 1 && !request->ssh && !request->ssh_user);
 }

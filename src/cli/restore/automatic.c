@@ -32,14 +32,14 @@ bool automatic_begins(struct job *job)
 {
 	const struct database *database = job->database;
 	const struct node_view *primary = database_primary(database), *source = backup_source_choose(database, local_node_name());
-	_cleanup_free_ char *command = lock_holder(), *other = NULL;
+	_cleanup_free_ char *command = lock_holder(), *other = nullptr;
 	if (!primary || primary->archiver_ok != TRI_YES || backup_lock_is_held(database->name) || job_context(job, true))
 		return false;
 	struct turn_facts facts = {.best = node_is_here(source->name),
 				   .primary = node_is_here(primary->name),
 				   .only_node = database->instances == 1,
 				   .busy = is_provisioning(database) || donor_number(job, STATEMENT_TEMPORARY_TABLES, "Value"),
-				   .commanded = command != NULL};
+				   .commanded = command != nullptr};
 	/* The second look is under the lock: another node may have ended its backup just now. */
 	return is_due(job, &facts.overdue_s) && decide_backup_turn(&facts) && backup_lock_take(database->name, true, &other) == 0 &&
 	       is_due(job, &facts.overdue_s);
@@ -51,7 +51,7 @@ void automatic_await(struct job *job)
 	if (job->request->if_due || !job->database->count || !source_directory(job->database))
 		return;
 	for (struct wait wait = {.limit_ms = 24ull * WAIT_ACTION_MS}; wait_more(&wait); waited = true) {
-		_cleanup_free_ char *automatic = NULL;
+		_cleanup_free_ char *automatic = nullptr;
 		if (backup_lock_take(job->database->name, false, &automatic) == 0 || !automatic)
 			break;
 		if (!waited)

@@ -1,6 +1,5 @@
 /* automatic.h - lets one node take an automatic backup, and other backups wait for it. */
-#ifndef SYSTOLE_CLI_RESTORE_AUTOMATIC_H
-#define SYSTOLE_CLI_RESTORE_AUTOMATIC_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -8,5 +7,3 @@
 bool automatic_begins(struct job *job);
 /* Waits until no automatic backup runs, unless this is one, and keeps the next from beginning. */
 void automatic_await(struct job *job);
-
-#endif

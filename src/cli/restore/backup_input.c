@@ -14,7 +14,7 @@
 
 static int server_judge(const struct context *ctx, const struct backup *about, struct error *err)
 {
-	_cleanup_free_ char *out = NULL;
+	_cleanup_free_ char *out = nullptr;
 	struct server_version here;
 	if (program_run(&(struct program){.argv = WORDS(ctx->config.binary, "--no-defaults", "--version"), .ret_output = &out}, err))
 		return -1;
@@ -37,7 +37,7 @@ static int file_open(struct backup_input *input, struct error *err)
 	input->file = str_equal(input->path, "-") ? stdin : fopen(input->path, "re");
 	if (!input->file)
 		return error_set(err, OCF_ERR_ARGS, "%s cannot be read: %s", input->path, strerror(errno));
-	if (file_map_open(fileno(input->file), input->path, &map, NULL) == 0 && backup_tail(map.bytes, map.size, &end))
+	if (file_map_open(fileno(input->file), input->path, &map, nullptr) == 0 && backup_tail(map.bytes, map.size, &end))
 		free(end.position);
 	input->bytes = end.bytes ? end.bytes : map.size;
 	return backup_open(fileno(input->file), &input->about, err);
@@ -47,7 +47,7 @@ static void file_close(struct backup_input *input)
 {
 	if (input->file && input->file != stdin)
 		fclose(input->file);
-	input->file = NULL;
+	input->file = nullptr;
 }
 
 static int remote_open(struct backup_input *input, struct error *err)
@@ -68,7 +68,7 @@ int backup_input_open(struct backup_input *input, const struct context *ctx, con
 	bool in_archive = archived || (monthly_is_path(path) && path_exists(path) == PRESENCE_NO);
 	input->path = str_printf("%s%s", !in_archive && path_is_remote(path) ? "./" : "", path);
 	/* The directory is what a restore asks to tell an outage of the store from a bad file. */
-	_cleanup_free_ char *dir = !archived && path_is_remote(input->path) ? str_ndup(path, (size_t)(strrchr(path, '/') - path)) : NULL;
+	_cleanup_free_ char *dir = !archived && path_is_remote(input->path) ? str_ndup(path, (size_t)(strrchr(path, '/') - path)) : nullptr;
 	if (dir && storage_refresh(dir, ARCHIVE_MARKER, err))
 		return -1;
 	return (path_is_remote(input->path) ? remote_open : file_open)(input, err) ? -1 : server_judge(ctx, &input->about, err);
@@ -102,5 +102,5 @@ int backup_input_read(struct backup_input *input, struct context *ctx, const cha
 void backup_input_clear(struct backup_input *input)
 {
 	file_close(input);
-	str_set(&input->path, NULL);
+	str_set(&input->path, nullptr);
 }

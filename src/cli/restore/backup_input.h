@@ -1,6 +1,5 @@
 /* backup_input.h - reads one backup: from a file, from standard input, or from a remote. */
-#ifndef SYSTOLE_CLI_RESTORE_BACKUP_INPUT_H
-#define SYSTOLE_CLI_RESTORE_BACKUP_INPUT_H
+#pragma once
 
 #include <stdio.h>
 
@@ -16,9 +15,9 @@ struct backup_input {
 };
 
 /* Reads what a backup says of itself, and refuses one that the installed server cannot read. Only one that is `archived` may be remote. */
-int backup_input_open(struct backup_input *input, const struct context *ctx, const char *path, bool archived, struct error *err);
+[[nodiscard]] int backup_input_open(struct backup_input *input, const struct context *ctx, const char *path, bool archived,
+				    struct error *err);
 /* Unpacks it into `dir`, and sets *ret_position, which the caller frees. With dir NULL it only compares the checksum. Errors name the file. */
-int backup_input_read(struct backup_input *input, struct context *ctx, const char *dir, struct gtid_set **ret_position, struct error *err);
+[[nodiscard]] int backup_input_read(struct backup_input *input, struct context *ctx, const char *dir, struct gtid_set **ret_position,
+				    struct error *err);
 void backup_input_clear(struct backup_input *input);
-
-#endif

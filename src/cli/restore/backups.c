@@ -70,11 +70,11 @@ static int backup_store(const struct database *database, uint64_t history_number
 		return -1;
 	const struct archive_history *history = archive_newest(&archive);
 	_cleanup_gtid_ struct gtid_set *taken = position_parse(position),
-				       *start = history ? gtid_set_parse(gtid_set_flavour(taken), history->start) : NULL;
+				       *start = history ? gtid_set_parse(gtid_set_flavour(taken), history->start) : nullptr;
 	if (!history || history->number != history_number || !gtid_set_reaches(taken, start))
 		return error_set(err, OCF_ERR_GENERIC, "its data is older than the newest history of the archive. Take another one");
 	_cleanup_free_ char *path = archive_backup_path(history, ended_s);
-	_cleanup_gtid_ struct gtid_set *stored = NULL;
+	_cleanup_gtid_ struct gtid_set *stored = nullptr;
 	if ((temporary && archive_backup_mark(history, ended_s, MARK_TEMPORARY, "", err)) || storage_rename(file, path, err) ||
 	    !(stored = archive_backup_position(history, ended_s, err)))
 		return -1;
@@ -160,7 +160,7 @@ static int backup_of_history(struct job *job, const struct archive *archive, con
 {
 	size_t holders = 0;
 	for (int attempt = 1; attempt <= ATTEMPTS && !holders; attempt++) {
-		(void)storage_remove(archive->dir, basename(file), NULL);
+		(void)storage_remove(archive->dir, basename(file), nullptr);
 		int rc = backup_take(job, file, scratch_place(job->database), archive->compresses, position);
 		if (rc || !is_errant(job->database, *position, &holders))
 			return rc;
@@ -203,15 +203,15 @@ int backup_into_archive(const struct job_step *step)
 			return -1;
 		archive.compresses = true;
 	}
-	_cleanup_free_ char *position = NULL, *file = str_printf("%s/new-from-%s", archive.dir, local_node_name());
+	_cleanup_free_ char *position = nullptr, *file = str_printf("%s/new-from-%s", archive.dir, local_node_name());
 	if (backup_of_history(job, &archive, file, &position) == 0 &&
 	    backup_store(job->database, archive_newest(&archive)->number, file, position,
 			 donor_number(job, STATEMENT_TEMPORARY_TABLES, "Value"), &job->err) == 0) {
 		note_remove(&job->ctx, NOTE_BACKUP_FAILURE);
 		return 0;
 	}
-	if (storage_refresh(archive.dir, ARCHIVE_MARKER, NULL) == 0)
-		(void)storage_remove(archive.dir, basename(file), NULL);
+	if (storage_refresh(archive.dir, ARCHIVE_MARKER, nullptr) == 0)
+		(void)storage_remove(archive.dir, basename(file), nullptr);
 	return -1;
 }
 
@@ -219,16 +219,16 @@ int backup_into_archive(const struct job_step *step)
 
 static int backup_into_file(const struct job_step *step)
 {
-	_cleanup_free_ char *position = NULL;
+	_cleanup_free_ char *position = nullptr;
 	automatic_await(step->job);
-	return backup_take(step->job, step->job->request->file, NULL, nodes_read_compressed(step->job->database), &position);
+	return backup_take(step->job, step->job->request->file, nullptr, nodes_read_compressed(step->job->database), &position);
 }
 
 static int backup_job(struct job *job)
 {
 	const struct request *request = job->request;
 	job->errors = stderr;
-	job->failure = request->take_over ? NULL : "There is no backup";
+	job->failure = request->take_over ? nullptr : "There is no backup";
 	if (job_begin(job, request->take_over ? JOB_LOCKS : JOB_SILENT))
 		return -1;
 	if (request->verify)
@@ -247,13 +247,13 @@ static int backup_job(struct job *job)
 	job_leaves(job, "There is no new backup. " JOB_AGAIN);
 	if (request->take_over && take_over_add(job))
 		return -1;
-	job_add(job, request->file ? backup_into_file : backup_into_archive, NULL, NULL, "Take a backup into %s",
+	job_add(job, request->file ? backup_into_file : backup_into_archive, nullptr, nullptr, "Take a backup into %s",
 		request->file ? request->file : source_directory(job->database));
 	job_leaves(job, "The backup is complete. The next one removes what is old.");
 	if (request->if_due)
-		job_add(job, verify_if_due, NULL, NULL, "Verify it, if that is due and there is room");
+		job_add(job, verify_if_due, nullptr, nullptr, "Verify it, if that is due and there is room");
 	if (!request->file && !request->take_over)
-		job_add(job, old_remove, NULL, NULL, "Remove the backups beyond backups_kept, and the binary logs before them");
+		job_add(job, old_remove, nullptr, nullptr, "Remove the backups beyond backups_kept, and the binary logs before them");
 	return job_run(job);
 }
 
@@ -267,7 +267,7 @@ static int backups_scheduled(const struct request *request)
 		return 2;
 	for (size_t i = 0; i < overview.count; i++) {
 		const struct database *database = &overview.databases[i];
-		const struct node_view *source = backup_source_choose(database, NULL);
+		const struct node_view *source = backup_source_choose(database, nullptr);
 		one.database = database->name;
 		if (!request_selects(request, database))
 			continue;

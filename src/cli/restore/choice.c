@@ -12,11 +12,11 @@
 /* Parses the GTID of exactly one transaction, or returns NULL. On MariaDB the result stands for all transactions up to that one. */
 static struct gtid_set *transaction_parse(enum gtid_flavour flavour, const char *text)
 {
-	struct gtid_set *one = strchr(text, ',') ? NULL : gtid_set_parse(flavour, text);
+	struct gtid_set *one = strchr(text, ',') ? nullptr : gtid_set_parse(flavour, text);
 	if (one && !gtid_set_empty(one) && (flavour == GTID_FLAVOUR_MARIADB || gtid_set_count(one) == 1))
 		return one;
 	gtid_set_free(one);
-	return NULL;
+	return nullptr;
 }
 
 static int time_take(const char *typed, uint64_t *ret_s, struct error *err)
@@ -45,7 +45,7 @@ static int target_take(struct restoring *restoring, const struct request *reques
 {
 	enum gtid_flavour flavour = restoring->ctx->dialect->from.flavour;
 	struct target *target = &restoring->target;
-	target->before = restoring->before = request->before ? transaction_parse(flavour, request->before) : NULL;
+	target->before = restoring->before = request->before ? transaction_parse(flavour, request->before) : nullptr;
 	target->attempts = &restoring->attempts;
 	target->verifies = request->dry_run || request->old_data;
 	if (request->before && !target->before)
@@ -91,14 +91,14 @@ int choice_open(struct restoring *restoring, struct error *err)
 	    identity_judge(restoring, request, restoring->job->database, err))
 		return -1;
 	bool checks = request->dry_run || (request->old_data && !str_equal(path, "-"));
-	return checks ? backup_input_read(&restoring->input, restoring->ctx, NULL, NULL, err) : 0;
+	return checks ? backup_input_read(&restoring->input, restoring->ctx, nullptr, nullptr, err) : 0;
 }
 
 bool choice_replace(struct restoring *restoring, const struct error *why)
 {
 	const struct request *request = restoring->job->request;
 	struct plan plan;
-	if (request->file || request->backup || restoring->replay.checks || storage_check(NULL))
+	if (request->file || request->backup || restoring->replay.checks || storage_check(nullptr))
 		return false;
 	for (size_t tried = 0; tried < restoring->attempts.count;) {
 		tried = restoring->attempts.count;

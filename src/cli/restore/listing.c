@@ -68,12 +68,12 @@ static void caveats_print(const struct archive_history *history, size_t i)
 	if (failure)
 		printf("    has failed its verification: %s\n", failure);
 	bool unverified = !failure && history->backups[i] > archive_newest_marked(history, MARK_VERIFIED);
-	_cleanup_free_ char *skipped = unverified ? archive_mark_text(history, history->backups[i], MARK_SKIPPED) : NULL;
+	_cleanup_free_ char *skipped = unverified ? archive_mark_text(history, history->backups[i], MARK_SKIPPED) : nullptr;
 	if (skipped)
 		printf("    was not verified: %s\n", skipped);
 	if (history->marks[i] & MARK_TEMPORARY)
 		puts("    lacks temporary tables, so later moments may need an older backup");
-	if (backup_lines_read(path, &about, NULL, NULL) == BACKUP_SOUND && *about.keys)
+	if (backup_lines_read(path, &about, nullptr, nullptr) == BACKUP_SOUND && *about.keys)
 		printf("    needs the keys of %s\n", about.keys);
 }
 
@@ -118,7 +118,7 @@ static void backup_json_print(const struct archive_history *history, size_t i)
 	static const char *const damaged[] = {[BACKUP_UNREADABLE] = "null", [BACKUP_DAMAGED] = "true", [BACKUP_SOUND] = "false"};
 	const char *verified = history->marks[i] & MARK_VERIFIED ? "true" : "null";
 	printf("\"time\": %llu, \"bytes\": %llu, \"damaged\": %s, \"verified\": %s", (unsigned long long)history->backups[i],
-	       (unsigned long long)backup_bytes(history, i), damaged[archive_backup_state(history, history->backups[i], NULL)],
+	       (unsigned long long)backup_bytes(history, i), damaged[archive_backup_state(history, history->backups[i], nullptr)],
 	       history->marks[i] & MARK_FAILED ? "false" : verified);
 }
 
@@ -144,7 +144,7 @@ static void json_print(const struct listed *listed, bool first)
 static bool has_sound_backup(const struct archive_history *history)
 {
 	for (size_t i = 0; i < history->backup_count; i++)
-		if (archive_backup_state(history, history->backups[i], NULL) == BACKUP_SOUND)
+		if (archive_backup_state(history, history->backups[i], nullptr) == BACKUP_SOUND)
 			return true;
 	return false;
 }
@@ -218,7 +218,7 @@ int backups_command(const struct request *request, struct overview *overview)
 		any_monthly = monthly_json_print(&archive, &monthly);
 		putchar('}');
 	}
-	_cleanup_free_ char *forecast = any && !request->json ? restore_forecast(archive_newest(&archive), !request->from) : NULL;
+	_cleanup_free_ char *forecast = any && !request->json ? restore_forecast(archive_newest(&archive), !request->from) : nullptr;
 	if (forecast)
 		job_say("%s", forecast);
 	if (storage_check(&err))

@@ -43,11 +43,11 @@ static void dump_warn(const struct restoring *restoring, const struct scratch_se
 	_cleanup_strbuf_ struct strbuf names = {0};
 	struct context session = *restoring->ctx;
 	struct error why;
-	session.sql = NULL;
+	session.sql = nullptr;
 	session.config.socket = scratch->socket;
 	session.answer_ms = COPY_DEADLINE_MS;
 	bool known =
-	    context_as_root(&session) && context_query(&session, session.sql, STATEMENT_DUMP_ALTERS, &tables, &why, NULL) == SQL_OK;
+	    context_as_root(&session) && context_query(&session, session.sql, STATEMENT_DUMP_ALTERS, &tables, &why, nullptr) == SQL_OK;
 	context_disconnect(&session);
 	if (known && !tables.rows)
 		return;
@@ -91,13 +91,14 @@ static int reach_check(const char *dir, uid_t uid, gid_t gid, struct error *err)
 
 static int directory_judge(const struct restoring *restoring, const struct scratch_server *scratch, struct error *err)
 {
-	_cleanup_free_ char *datadir = realpath(restoring->ctx->config.datadir, NULL), *within = str_printf("%s/", datadir ? datadir : "-");
+	_cleanup_free_ char *datadir = realpath(restoring->ctx->config.datadir, nullptr),
+			    *within = str_printf("%s/", datadir ? datadir : "-");
 	if (str_equal(scratch->dir, datadir) || str_starts(scratch->dir, within))
 		return error_set(err, OCF_ERR_ARGS, "%s is in the data directory: choose another one", scratch->dir);
 	_cleanup_free_ char *below = str_printf("%s/", scratch->dir);
 	if (str_starts(within, below))
 		return error_set(err, OCF_ERR_ARGS, "%s contains the data directory: choose another one", scratch->dir);
-	if (strlen(scratch->socket) >= sizeof(((struct sockaddr_un *)NULL)->sun_path))
+	if (strlen(scratch->socket) >= sizeof(((struct sockaddr_un *)nullptr)->sun_path))
 		return error_set(err, OCF_ERR_ARGS, "the path %.200s is too long for a socket: choose a shorter one", scratch->dir);
 	if (confinement_apparmor_denies_directory(restoring->ctx->config.binary, scratch->data))
 		return error_set(err, OCF_ERR_PERM,
@@ -149,16 +150,16 @@ static char *directory_make(const char *path, bool *ret_made)
 		plain[--length] = '\0';
 	int parent = parent_resolve(plain);
 	if (parent < 0)
-		return NULL;
+		return nullptr;
 	*ret_made = mkdirat(parent, basename(plain), 0700) == 0;
 	int fd = *ret_made || errno == EEXIST ? directory_resolve(parent, basename(plain)) : -1;
 	close(parent);
 	if (fd < 0)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *opened = str_printf("/proc/self/fd/%d", fd);
 	char *dir = mem_alloc(PATH_MAX);
 	if (readlink(opened, dir, PATH_MAX - 1) < 0)
-		str_set(&dir, NULL);
+		str_set(&dir, nullptr);
 	close(fd);
 	return dir;
 }
@@ -281,9 +282,9 @@ int restore_command(struct job *job)
 		return job->ctx.config.datadir ? -1 : job_misused(job);
 	job_leaves(job, "The restore is incomplete. " JOB_AGAIN);
 	if (request->directory)
-		job_add(job, restore_to_scratch, &restoring, NULL, "Restore the data into %s, and start a read-only server on it",
+		job_add(job, restore_to_scratch, &restoring, nullptr, "Restore the data into %s, and start a read-only server on it",
 			request->directory);
 	else
-		job_add(job, restore_to_node, &restoring, NULL, "Restore the data into %s", job->ctx.config.datadir);
+		job_add(job, restore_to_node, &restoring, nullptr, "Restore the data into %s", job->ctx.config.datadir);
 	return job_run(job) ? -1 : restoring_verdict(&restoring);
 }

@@ -51,7 +51,7 @@ int restore_empty(struct job *job)
 	if (here && !here->stopped)
 		return job_fail(job, "%s runs on this node. First: pcs node standby %s --wait", job->database->name, here->name);
 	job_leaves(job, "The data may be moved in part, and none is lost. " JOB_AGAIN);
-	job_add(job, data_empty, NULL, NULL, "Move this node's data to %s/" OWN_DAMAGED "/TIME, where it stays until you remove it",
+	job_add(job, data_empty, nullptr, nullptr, "Move this node's data to %s/" OWN_DAMAGED "/TIME, where it stays until you remove it",
 		job->ctx.config.datadir);
 	return job_run(job) ? -1 : job_say("The data directory is empty.");
 }
@@ -76,7 +76,7 @@ static int nodes_check(struct job *job, const char *here)
 			return job_fail(
 			    job, "%s is off, and would bring its data back. Start it. If it is gone: pcs cluster node remove %s --force",
 			    node->name, node->name);
-		if (node != own && remote_run(node->name, WORDS("systole_require", "0.3.0"), NULL, &job->err))
+		if (node != own && remote_run(node->name, WORDS("systole_require", "0.3.0"), nullptr, &job->err))
 			return -1;
 	}
 	return 0;
@@ -93,7 +93,7 @@ static int rooms_check(struct job *job, uint64_t own_bytes, uint64_t bytes)
 		_cleanup_free_ char *needed = str_printf("%llu", ((here ? own_bytes : bytes) >> 20) * 21 / 20 + 64ull);
 		if (node_is_witness(node) || (here && !own_bytes && !elsewhere))
 			continue;
-		if (remote_run(node->name, WORDS("restore_fits", job->ctx.config.datadir, needed, OR_EMPTY(elsewhere)), NULL, &job->err))
+		if (remote_run(node->name, WORDS("restore_fits", job->ctx.config.datadir, needed, OR_EMPTY(elsewhere)), nullptr, &job->err))
 			return elsewhere
 				   ? -1
 				   : error_remedy(&job->err, "To move the present data to another disk first, add --old-data DIRECTORY");
@@ -116,7 +116,7 @@ static bool archive_is_foreign(const struct database *database, struct error *wh
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
 	const char *dir = source_directory(database);
-	return dir && archive_open(dir, database->name, &archive, NULL) == 0 && archive.count && source_check(database, &archive, why);
+	return dir && archive_open(dir, database->name, &archive, nullptr) == 0 && archive.count && source_check(database, &archive, why);
 }
 
 static int data_prepare(const struct job_step *step)
@@ -127,7 +127,7 @@ static int data_prepare(const struct job_step *step)
 	uint64_t bytes = restoring->replay.result.measure.data_bytes;
 	restoring_end_print(restoring);
 	/* The transactions may have added more than was foreseen. */
-	return bytes > restoring_bytes(restoring, NULL) && !step->job->request->old_data ? rooms_check(step->job, 0, bytes) : 0;
+	return bytes > restoring_bytes(restoring, nullptr) && !step->job->request->old_data ? rooms_check(step->job, 0, bytes) : 0;
 }
 
 static int nodes_wait(struct job *job, job_why_not *why_not, uint64_t limit_ms)
@@ -152,7 +152,7 @@ static int database_stop(const struct job_step *step)
 		return -1;
 	/* Without this file the next primary finds out by itself, later. */
 	if (archive_newest(&archive))
-		(void)archive_put_text(archive_newest(&archive)->dir, HISTORY_ENDED, "", NULL);
+		(void)archive_put_text(archive_newest(&archive)->dir, HISTORY_ENDED, "", nullptr);
 	return 0;
 }
 
@@ -169,12 +169,12 @@ static int data_replace(const struct job_step *step)
 
 static char *why_not_promoted(const struct job *job, const struct node_view *node)
 {
-	return database_primary(job->database) ? NULL : str_dup(node->failure ? node->failure : "it is starting");
+	return database_primary(job->database) ? nullptr : str_dup(node->failure ? node->failure : "it is starting");
 }
 
 static char *why_not_reported_empty(const struct job *job, const struct node_view *node)
 {
-	return !node->stopped && node->published.data == TRI_NO ? NULL : why_not_promoted(job, node);
+	return !node->stopped && node->published.data == TRI_NO ? nullptr : why_not_promoted(job, node);
 }
 
 /* Starts the database, and waits for a primary. If another node last ran without replicas, it gives up that node's unreplicated writes,
@@ -183,7 +183,7 @@ static int database_start(const struct job_step *step)
 {
 	struct job *job = step->job;
 	const struct record record = job->database->record;
-	if (meta_set(job, "target-role", NULL))
+	if (meta_set(job, "target-role", nullptr))
 		return -1;
 	if (record.mode == RECORD_ALONE && !str_equal(record.primary, step->node) && database_node(job->database, record.primary) &&
 	    (job_wait(job, record.primary, why_not_reported_empty, START_MS) ||
@@ -197,7 +197,7 @@ static char *why_not_provisioned(const struct job *job, const struct node_view *
 {
 	if (node == database_primary(job->database) && node->published.accept_data == TRI_YES)
 		return str_dup("the cluster takes the identity of the restored data");
-	return node->standby || (node->why_not_allowed && node->stopped) ? NULL : why_not_in_sync(job, node);
+	return node->standby || (node->why_not_allowed && node->stopped) ? nullptr : why_not_in_sync(job, node);
 }
 
 static int provisioning_wait(const struct job_step *step)
@@ -210,26 +210,27 @@ static void steps_add(struct job *job, struct restoring *restoring, bool archive
 	const struct config *config = &job->ctx.config;
 	job_leaves(job, "The database runs as before. " JOB_AGAIN);
 	if (!job->request->old_data)
-		job_add(job, data_prepare, restoring, NULL, "Restore the data on this node, while the database keeps running");
+		job_add(job, data_prepare, restoring, nullptr, "Restore the data on this node, while the database keeps running");
 	job_leaves(job, "The database is stopped, and no data is lost. " JOB_AGAIN);
-	job_add(job, database_stop, NULL, NULL, "Stop the database on all nodes");
+	job_add(job, database_stop, nullptr, nullptr, "Stop the database on all nodes");
 	for (size_t i = 0; job->request->old_data && i < job->database->count; i++)
 		if (!node_is_witness(&job->database->nodes[i]))
-			job_add(job, data_evacuate, NULL, job->database->nodes[i].name, "Move the data of %s to %s",
+			job_add(job, data_evacuate, nullptr, job->database->nodes[i].name, "Move the data of %s to %s",
 				job->database->nodes[i].name, job->request->old_data);
 	if (job->request->old_data)
-		job_add(job, data_prepare, restoring, NULL, "Restore the data on this node");
+		job_add(job, data_prepare, restoring, nullptr, "Restore the data on this node");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
 		if (!job->request->old_data && !str_equal(node->name, config->instance.node) && !node_is_witness(node))
-			job_add(job, node_empty, NULL, node->name, "Move the data of %s aside", node->name);
+			job_add(job, node_empty, nullptr, node->name, "Move the data of %s aside", node->name);
 	}
-	job_add(job, data_replace, NULL, NULL, "Move the data of %s aside, and put the restored data there", config->instance.node);
+	job_add(job, data_replace, nullptr, nullptr, "Move the data of %s aside, and put the restored data there", config->instance.node);
 	job_leaves(job, "The data is restored. Do not run this again, or what clients have written since is lost. If the database is still "
 			"disabled, enable it. When `systole` shows all nodes in sync, take a backup.");
-	job_add(job, database_start, NULL, config->instance.node, "Start the database, and wait for a primary");
-	job_add(job, provisioning_wait, NULL, NULL, "Wait until all nodes are in sync");
+	job_add(job, database_start, nullptr, config->instance.node, "Start the database, and wait for a primary");
+	job_add(job, provisioning_wait, nullptr, nullptr, "Wait until all nodes are in sync");
 	if (archives)
-		job_add(job, backup_into_archive, NULL, NULL, "Take a backup for the archive's new history, and remove nothing there");
+		job_add(job, backup_into_archive, nullptr, nullptr,
+			"Take a backup for the archive's new history, and remove nothing there");
 }
 
 int restore_cluster(struct job *job)
@@ -243,8 +244,8 @@ int restore_cluster(struct job *job)
 	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED) || (job_is_at_standby(job) && job_require(job, JOB_NEEDS_PRIMARY)) ||
 	    restoring_open(&restoring, job) || nodes_check(job, job->ctx.config.instance.node))
 		return -1;
-	_cleanup_free_ char *home = job->request->old_data ? NULL : in_datadir(&job->ctx, OWN_UNFINISHED);
-	if (rooms_check(job, restoring_bytes(&restoring, home), restoring_bytes(&restoring, NULL)))
+	_cleanup_free_ char *home = job->request->old_data ? nullptr : in_datadir(&job->ctx, OWN_UNFINISHED);
+	if (rooms_check(job, restoring_bytes(&restoring, home), restoring_bytes(&restoring, nullptr)))
 		return -1;
 	bool archives = source_directory(job->database) && !archive_is_foreign(job->database, &why);
 	job_say("ALL NODES go back to that. Clients lose what was written later. The nodes' present data is kept in %s%s.",

@@ -51,10 +51,9 @@ static void table_copy_clear(struct table_copy *copy)
 /* --- The primary --- */
 
 /* Returns a text as a hexadecimal literal, which no sql_mode reads differently. */
-static char *text_literal(void *unused, const char *text)
+static char *text_literal(void *, const char *text)
 {
 	struct strbuf out = {0};
-	(void)unused;
 	strbuf_add(&out, "_utf8mb4 X'");
 	for (; *text; text++)
 		strbuf_addf(&out, "%02x", (unsigned char)*text);
@@ -65,7 +64,7 @@ static char *text_literal(void *unused, const char *text)
 /* Runs statements on the primary. *ret_answer, unless NULL, gets what they print, to be freed. */
 static int primary_ask(const struct table_copy *copy, const char *text, char **ret_answer, struct error *err)
 {
-	_cleanup_free_ char *unwanted = NULL;
+	_cleanup_free_ char *unwanted = nullptr;
 	_cleanup_(words_clear) struct words call = {0};
 	words_add(&call, "statement_run");
 	words_add_one(&call, text);
@@ -80,8 +79,8 @@ static int primary_run(const struct table_copy *copy, enum statement statement, 
 	const struct statement_arg args[] = {{"schema", first}, {"table", first}, {"name", name}};
 	struct job *job = copy->job;
 	_cleanup_free_ char *text =
-	    statement_render(dialect_statement(job->ctx.dialect, statement), args, ARRAY_LENGTH(args), text_literal, NULL);
-	_cleanup_free_ char *output = NULL;
+	    statement_render(dialect_statement(job->ctx.dialect, statement), args, countof(args), text_literal, nullptr);
+	_cleanup_free_ char *output = nullptr;
 	if (primary_ask(copy, text, &output, &job->err))
 		return -1;
 	if (ret_answer)
@@ -118,10 +117,9 @@ static void script_add(struct strbuf *script, const struct words *statements)
 	}
 }
 
-static int batch_add(void *data, struct words *statements, enum row_order order, struct error *err)
+static int batch_add(void *data, struct words *statements, enum row_order, struct error *err)
 {
 	struct table_copy *copy = data;
-	(void)order;
 	script_add(&copy->batch, statements);
 	return copy->batch.length < BATCH_BYTES ? 0 : batch_send(copy, err);
 }
@@ -130,7 +128,7 @@ static int batch_add(void *data, struct words *statements, enum row_order order,
 static int batch_ask(void *data, const struct words *statements, char **ret_answer, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf script = {0};
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = nullptr;
 	script_add(&script, statements);
 	if (batch_send(data, err) || primary_ask(data, script.text, &output, err))
 		return -1;
@@ -145,8 +143,8 @@ static int primary_target(struct table_copy *copy, const char *engine, struct ro
 	const char *log_limit = str_in_list("InnoDB ROCKSDB", engine) ? "max_binlog_cache_size" : "max_binlog_stmt_cache_size";
 	struct row_target target = {
 	    .run = batch_add, .ask = batch_ask, .data = copy, .dialect = copy->job->ctx.dialect, .log_limit = log_limit};
-	_cleanup_free_ char *limits = NULL;
-	if (primary_run(copy, STATEMENT_ROWS_LIMITS, NULL, log_limit, &limits))
+	_cleanup_free_ char *limits = nullptr;
+	if (primary_run(copy, STATEMENT_ROWS_LIMITS, nullptr, log_limit, &limits))
 		return -1;
 	const char *at = limits;
 	bool has_packet = parse_digits(&at, &target.packet_bytes) && target.packet_bytes >= SMALLEST_PACKET;
@@ -167,7 +165,7 @@ static int primary_check(struct table_copy *copy)
 {
 	struct job *job = copy->job;
 	_cleanup_free_ char *path = program_path(&job->ctx, is_mariadb(&job->ctx) ? "mariadb" : "mysql");
-	_cleanup_free_ char *exists = NULL;
+	_cleanup_free_ char *exists = nullptr;
 	/* Only the table's own schema is created if it is missing. Another one may be mistyped. */
 	const char *schema = str_equal(copy->source.schema, copy->target.schema) ? "mysql" : copy->target.schema;
 	const char *const named[] = {path,
@@ -177,7 +175,7 @@ static int primary_check(struct table_copy *copy)
 				     schema,
 				     "--init-command",
 				     dialect_statement(job->ctx.dialect, STATEMENT_ON_PRIMARY)};
-	for (size_t i = 0; i < ARRAY_LENGTH(named); i++)
+	for (size_t i = 0; i < countof(named); i++)
 		words_add_one(&copy->client, named[i]);
 	words_add(&copy->client, "--host=localhost --protocol=socket --batch --raw --skip-column-names --skip-force --skip-reconnect "
 				 "--binary-mode --default-character-set=utf8mb4 --max-allowed-packet=1G");
@@ -197,11 +195,12 @@ static int draft_alter(const struct table_copy *copy, struct context *session, e
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	_cleanup_strbuf_ struct strbuf all = {0};
 	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->source.schema, copy->draft});
-	if (context_query(session, session->sql, clauses, &rows, err, "schema", copy->source.schema, "name", copy->draft, NULL) != SQL_OK)
+	if (context_query(session, session->sql, clauses, &rows, err, "schema", copy->source.schema, "name", copy->draft, nullptr) !=
+	    SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++)
 		strbuf_addf(&all, "%s%s", i ? ", " : "", sql_value(&rows, i, "clause"));
-	return all.text ? context_do(session, STATEMENT_TABLE_ALTER, err, "table", draft, "value", all.text, NULL) : 0;
+	return all.text ? context_do(session, STATEMENT_TABLE_ALTER, err, "table", draft, "value", all.text, nullptr) : 0;
 }
 
 /* Gives the table the draft's name, and drops the constraints that would collide with those of the present table. `found` gets the answer
@@ -211,7 +210,7 @@ static int draft_make(struct table_copy *copy, struct context *session, struct s
 	const struct table *source = &copy->source;
 	_cleanup_free_ char *table = table_quoted(source), *draft = table_quoted(&(struct table){source->schema, copy->draft});
 	if (context_query(session, session->sql, STATEMENT_TABLE_EXISTS, found, err, "schema", source->schema, "name", source->name,
-			  NULL) != SQL_OK)
+			  nullptr) != SQL_OK)
 		return -1;
 	if (!number_or(sql_value(found, 0, "found"), 0))
 		return error_set(err, OCF_ERR_ARGS, "there was no table %s.%s at that moment. For a view, use --to", source->schema,
@@ -220,8 +219,8 @@ static int draft_make(struct table_copy *copy, struct context *session, struct s
 	if (!str_in_list(ENGINES_WITH_ROWS, engine))
 		return error_set(err, OCF_ERR_ARGS, "%s.%s is a %s table, which has no rows of its own in a backup", source->schema,
 				 source->name, engine);
-	if (context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) ||
-	    context_do(session, STATEMENT_TABLE_RENAME, err, "table", table, "name", draft, NULL))
+	if (context_do(session, STATEMENT_REPLAY_PERMIT, err, nullptr) ||
+	    context_do(session, STATEMENT_TABLE_RENAME, err, "table", table, "name", draft, nullptr))
 		return -1;
 	return draft_alter(copy, session, STATEMENT_TABLE_UNLINKING, err);
 }
@@ -247,7 +246,7 @@ static int definition_send(const struct table_copy *copy, const struct context *
 				    "--",
 				    copy->source.schema,
 				    copy->draft,
-				    NULL};
+				    nullptr};
 	const struct proc_helper dump = {.argv = (char *const *)argv, .input = -1, .secret = login};
 	return remote_pipe(copy->primary, command, &dump, err) ? error_wrap(err, "the table cannot be loaded on %s", copy->primary) : 0;
 }
@@ -260,12 +259,12 @@ static int draft_load(void *data, struct context *session, struct error *err)
 	_cleanup_(row_copy_clear) struct row_copy rows = {.ctx = session, .source = session->sql};
 	_cleanup_(sql_rows_clear) struct sql_rows found = {0};
 	struct row_target primary;
-	if (draft_make(copy, session, &found, err) || context_do(session, STATEMENT_ROWS_READER, err, NULL))
+	if (draft_make(copy, session, &found, err) || context_do(session, STATEMENT_ROWS_READER, err, nullptr))
 		return -1;
 	const struct listed_table listed = {copy->source.schema, copy->draft, sql_value(&found, 0, "engine"), sql_value(&found, 0, "type")};
 	if (row_copy_open(&rows, &listed, err) || row_copy_sum(&rows, err) || primary_target(copy, listed.engine, &primary, err))
 		return -1;
-	if (primary_run(copy, STATEMENT_SCHEMA_ENSURE, NULL, schema, NULL) || definition_send(copy, session, err))
+	if (primary_run(copy, STATEMENT_SCHEMA_ENSURE, nullptr, schema, nullptr) || definition_send(copy, session, err))
 		return -1;
 	copy->created = true;
 	copy->rows = rows.rows;
@@ -289,13 +288,13 @@ static int draft_publish(const struct job_step *step)
 {
 	struct table_copy *copy = step->data;
 	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->target.schema, copy->draft}), *target = table_quoted(&copy->target);
-	return primary_run(copy, STATEMENT_TABLE_RENAME, draft, target, NULL);
+	return primary_run(copy, STATEMENT_TABLE_RENAME, draft, target, nullptr);
 }
 
 /* Names the triggers of the present table, which would change the rows that are copied back into it. */
 static void triggers_warn(const struct table_copy *copy)
 {
-	_cleanup_free_ char *answer = NULL, *table = table_shown(&copy->source);
+	_cleanup_free_ char *answer = nullptr, *table = table_shown(&copy->source);
 	if (primary_run(copy, STATEMENT_TABLE_TRIGGERS, copy->source.schema, copy->source.name, &answer)) {
 		job_say("Before you copy rows back, check whether %s has triggers: %s", table, copy->job->err.sentence);
 		return;
@@ -313,7 +312,7 @@ static int names_take(struct table_copy *copy)
 {
 	const struct request *request = copy->job->request;
 	size_t characters = 0;
-	copy->source = table_typed(request->table, NULL);
+	copy->source = table_typed(request->table, nullptr);
 	if (!copy->source.name)
 		return job_fail(copy->job, "--table takes SCHEMA.TABLE.");
 	if (request->as)
@@ -342,15 +341,15 @@ int restore_table(struct job *job)
 	    restoring_open(&restoring, job))
 		return -1;
 	_cleanup_free_ char *draft = table_quoted(&(struct table){copy.target.schema, copy.draft}), *target = table_shown(&copy.target);
-	_cleanup_free_ char *place = realpath(scratch_place(job->database), NULL);
+	_cleanup_free_ char *place = realpath(scratch_place(job->database), nullptr);
 	if (!place)
 		return job_fail(job, "there is no directory %s", scratch_place(job->database));
 	copy.dir = str_printf("%s/.systole-table-%s", place, job->database->name);
 	job_leaves(job, "If the primary has the table %s, drop it. " JOB_AGAIN " To give up, remove %s.", draft, copy.dir);
-	job_add(job, draft_restore, &restoring, NULL,
+	job_add(job, draft_restore, &restoring, nullptr,
 		"Restore the data in %s, load %s on %s under a temporary name, compare it, and remove that copy",
 		scratch_place(job->database), job->request->table, copy.primary);
-	job_add(job, draft_publish, &copy, NULL, "Name it %s", target);
+	job_add(job, draft_publish, &copy, nullptr, "Name it %s", target);
 	if (job_run(job)) {
 		if (copy.created)
 			job_advise(job, "What was loaded is kept. To remove it:\n    DROP TABLE %s;", draft);

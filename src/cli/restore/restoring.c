@@ -39,7 +39,7 @@ static bool store_await(void *data, const struct error *why, uint64_t away_ms)
 	const struct restoring *restoring = data;
 	unsigned int limit_min = restoring->archive.dir && !restoring->job->request->if_due ? PATIENCE_MIN : FIRST_PATIENCE_MIN;
 	if (!away_ms) {
-		progress_count(NULL, 0, 0);
+		progress_count(nullptr, 0, 0);
 		job_say("Waiting up to %u min for the archive: %s", limit_min, why->sentence);
 	}
 	return away_ms < limit_min * 60000ull;
@@ -52,7 +52,7 @@ static int omissions_take(const char *list, struct omissions *without, struct er
 		for (bool quoted = false; *at && (quoted || *at != ','); at++)
 			quoted ^= *at == '`';
 		_cleanup_free_ char *typed = str_ndup(begin, (size_t)(at - begin));
-		_cleanup_(table_clear) struct table table = table_typed(typed, NULL);
+		_cleanup_(table_clear) struct table table = table_typed(typed, nullptr);
 		if (!table.name)
 			return error_set(err, OCF_ERR_ARGS, "--without takes SCHEMA.TABLE, and '%.100s' is not that", typed);
 		omissions_add(without, OMISSION_NAMED, table.schema, table.name);
@@ -128,9 +128,9 @@ int restoring_open(struct restoring *restoring, struct job *job)
 	if (job_context(job, job->database->count) || omissions_take(request->without, &restoring->replay.without, err) ||
 	    context_take(restoring, err) || (request->keyring && keyring_check(restoring->ctx, request->keyring, err)))
 		return -1;
-	storage_wait_with(request->dry_run ? NULL : store_await, restoring);
+	storage_wait_with(request->dry_run ? nullptr : store_await, restoring);
 	int rc = backup_choose(restoring, err);
-	storage_wait_with(NULL, NULL);
+	storage_wait_with(nullptr, nullptr);
 	return rc;
 }
 
@@ -149,7 +149,7 @@ static char *checkpoint_name(const struct restoring *restoring)
 	const struct archive_history *history = restoring->plan.history;
 	_cleanup_free_ char *name = restore_name(restoring->job);
 	if (!history || restoring->replay.checks)
-		return NULL;
+		return nullptr;
 	return str_printf("%sbackup=%s\nwithout=%s\nkeyring=%s\n%s %llu", name, OR_EMPTY(request->backup), OR_EMPTY(request->without),
 			  OR_EMPTY(request->keyring), history->dir, (unsigned long long)history->began_s);
 }
@@ -181,10 +181,10 @@ static int archive_apply(struct restoring *restoring, const char *data, struct e
 	replay->show = isatty(STDERR_FILENO) || restoring->job->request->if_due ? progress_count : progress_log;
 	if (restoring->plan.count && program_transcript)
 		job_say("Applying the archive ...");
-	(void)store_remove_tree(note_path(ctx, NOTE_RESTORE_DIR), NULL);
+	(void)store_remove_tree(note_path(ctx, NOTE_RESTORE_DIR), nullptr);
 	int rc = dir_make(note_path(ctx, NOTE_RESTORE_DIR), 0700, restoring->uid, restoring->gid, err) ? -1 : replay_run(ctx, replay, err);
-	progress_count(NULL, 0, 0);
-	(void)store_remove_tree(note_path(ctx, NOTE_RESTORE_DIR), NULL);
+	progress_count(nullptr, 0, 0);
+	(void)store_remove_tree(note_path(ctx, NOTE_RESTORE_DIR), nullptr);
 	return rc;
 }
 
@@ -200,7 +200,7 @@ static int attempt_run(struct restoring *restoring, const char *data, struct err
 {
 	struct replay *replay = &restoring->replay;
 	struct plan *plan = &restoring->plan;
-	_cleanup_gtid_ struct gtid_set *position = NULL;
+	_cleanup_gtid_ struct gtid_set *position = nullptr;
 	const uint64_t began_ms = clock_now_ms();
 	if (replay->checkpoint.cursor.position) {
 		job_say("Going on where the last run has stopped.");
@@ -263,7 +263,7 @@ static bool attempt_follow(struct restoring *restoring, struct obstacle *before,
 	if (result->postponed || result->applied || why->code == OCF_ERR_CONFIGURED)
 		return false;
 	if (result->needs_all)
-		replay->wanted = NULL;
+		replay->wanted = nullptr;
 	if (result->needs_all || result->needs_logged || replay->checkpoint.cursor.position) {
 		const char *how = result->needs_logged ? ", to apply joined transactions one by one" : "";
 		job_say("Beginning again%s: %s.", result->needs_all ? " with the rows of all tables" : how, why->sentence);
@@ -290,7 +290,7 @@ static int attempts_run(struct restoring *restoring, const char *home, const cha
 		replay->name = name;
 		if (attempt_run(restoring, data, err) == 0)
 			return 0;
-		replay->result.postponed |= restoring->plan.history && storage_check(NULL);
+		replay->result.postponed |= restoring->plan.history && storage_check(nullptr);
 		if (!attempt_follow(restoring, &before, err))
 			return -1;
 		checkpoint_clear(&replay->checkpoint);
@@ -309,10 +309,10 @@ int restoring_make(void *context, const char *data, struct error *err)
 		return -1;
 	storage_wait_with(store_await, restoring);
 	/* The outage may be that of another archive, at which the command has looked meanwhile. */
-	if (restoring->archive.dir && storage_check(NULL))
+	if (restoring->archive.dir && storage_check(nullptr))
 		result->postponed = storage_refresh(restoring->archive.dir, ARCHIVE_MARKER, err) != 0;
 	int rc = result->postponed ? -1 : attempts_run(restoring, home, data, err);
-	storage_wait_with(NULL, NULL);
+	storage_wait_with(nullptr, nullptr);
 	if (result->postponed)
 		return -1;
 	result->measure.data_bytes = workplace_bytes(home);
@@ -375,11 +375,11 @@ int restoring_in_scratch_place(const struct job_step *step)
 	int lock = -1;
 	if (local_lock_take(step->job, note_path(ctx, NOTE_BACKUP_LOCK), &lock))
 		return error_wrap(err, "a backup is being taken here");
-	bool fits = restoring_fits(restoring, place, NULL, err) == 0;
-	_cleanup_free_ char *dir = fits ? backup_place_make(ctx, place, restoring->uid, restoring->gid, err) : NULL,
-			    *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : NULL;
+	bool fits = restoring_fits(restoring, place, nullptr, err) == 0;
+	_cleanup_free_ char *dir = fits ? backup_place_make(ctx, place, restoring->uid, restoring->gid, err) : nullptr,
+			    *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : nullptr;
 	int rc = !data || dir_make(data, 0700, restoring->uid, restoring->gid, err) ? -1 : restoring_make(restoring, data, err);
-	(void)backup_place_remove(ctx, NULL);
+	(void)backup_place_remove(ctx, nullptr);
 	close(lock);
 	return fits ? rc : error_remedy(err, "Set TMPDIR to another directory");
 }

@@ -1,6 +1,5 @@
 /* restoring.h - the steps of every restore: what is chosen, and how a data directory is made of it. Where that goes is the caller's. */
-#ifndef SYSTOLE_CLI_RESTORE_RESTORING_H
-#define SYSTOLE_CLI_RESTORE_RESTORING_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "cli/restore/backup_input.h"
@@ -36,13 +35,13 @@ char *restore_name(const struct job *job);
 /* Returns the room that the restore needs, beyond what an earlier run has left in `home`. That may be NULL. */
 uint64_t restoring_bytes(const struct restoring *restoring, const char *home);
 /* Checks that `dir` has that room. */
-int restoring_fits(const struct restoring *restoring, const char *dir, const char *home, struct error *err);
+[[nodiscard]] int restoring_fits(const struct restoring *restoring, const char *dir, const char *home, struct error *err);
 /* Unpacks the backup into `data`, the SCRATCH_DATA of a directory that is the restore's, unless that has a checkpoint of the same command.
  * If needed, a scratch server then applies the archive's transactions, checks tables and sets accounts. The context is a struct restoring,
  * after restoring_open(). If that fails, it tries older backups, and at last adds the ways on to the job's advice. */
-int restoring_make(void *context, const char *data, struct error *err);
+[[nodiscard]] int restoring_make(void *context, const char *data, struct error *err);
 /* Runs restoring_make() in `dir`, and removes that unless the restore can go on. Refuses without room, or during a backup here. */
-int restoring_in_temporary(struct restoring *restoring, const char *dir, struct error *err);
+[[nodiscard]] int restoring_in_temporary(struct restoring *restoring, const char *dir, struct error *err);
 /* Runs restoring_make() for the step's data in scratch_place(), and removes that copy. Refuses without room, or during a backup here. */
 int restoring_in_scratch_place(const struct job_step *step);
 /* Returns the directory for a temporary copy of the data. The archive is not used, because the server's user may have no access there. */
@@ -52,5 +51,3 @@ int restoring_verdict(const struct restoring *restoring);
 /* Prints the transaction and the time with which the restored data ends, and what it lacks. */
 void restoring_end_print(const struct restoring *restoring);
 void restoring_clear(struct restoring *restoring);
-
-#endif

@@ -26,7 +26,7 @@ enum {
 const char *source_directory(const struct database *database)
 {
 	const char *dir = env_get(database->parameters, "OCF_RESKEY_archive");
-	return str_empty(dir) ? NULL : dir;
+	return str_empty(dir) ? nullptr : dir;
 }
 
 /* What this node has stored. */
@@ -84,7 +84,7 @@ void source_hurry(const struct database *database)
 	const char *dir = source_directory(database);
 	if (!path_is_remote(dir)) {
 		if (!archive_has(dir, ARCHIVE_HURRY))
-			(void)archive_put_text(dir, ARCHIVE_HURRY, "", NULL);
+			(void)archive_put_text(dir, ARCHIVE_HURRY, "", nullptr);
 		return;
 	}
 	if (asked_s + ASK_AGAIN_S > clock_wall_s())
@@ -104,7 +104,7 @@ static char *place_find(const struct request *request, const struct database *da
 	while (length > 1 && dir[length - 1] == '/' && dir[length - 2] != ':')
 		length--;
 	bool local = request->from && path_is_remote(dir) && path_exists(dir) == PRESENCE_YES;
-	return dir ? str_printf("%s%.*s", local ? "./" : "", (int)length, dir) : NULL;
+	return dir ? str_printf("%s%.*s", local ? "./" : "", (int)length, dir) : nullptr;
 }
 
 int source_open(const struct request *request, const struct database *database, uint64_t needed_s, struct archive *ret, bool *ret_behind,
@@ -121,7 +121,7 @@ int source_open(const struct request *request, const struct database *database, 
 	/* Also where there is none yet: the primary may be about to begin it, or to claim it. */
 	for (struct wait wait = {remote ? 4 * ROUND_MS : ROUND_MS, remote ? REMOTE_LOOK_MS : LOOK_MS, .since_ms = clock_now_ms()};;) {
 		struct error failed = {0};
-		int rc = archive_open(dir, request->from ? NULL : database->name, ret, &failed);
+		int rc = archive_open(dir, request->from ? nullptr : database->name, ret, &failed);
 		if (rc == 0 && !request->from && (rc = source_check(database, ret, &failed))) {
 			grows = grows && !identity_conflicts(ret->owner.cluster, source_identity(database).cluster);
 			archive_clear(ret);
@@ -129,7 +129,7 @@ int source_open(const struct request *request, const struct database *database, 
 		*ret_behind = rc || !is_complete(ret, needed_s);
 		if (rc == 0 && *ret_behind && grows && clock_wall_s() >= needed_s)
 			source_hurry(database);
-		if (!*ret_behind || !grows || storage_check(NULL) || !wait_more(&wait))
+		if (!*ret_behind || !grows || storage_check(nullptr) || !wait_more(&wait))
 			return rc ? error_set(err, failed.code, "%s", failed.sentence) : 0;
 		if (rc == 0)
 			archive_clear(ret);

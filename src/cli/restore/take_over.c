@@ -48,7 +48,7 @@ int take_over_add(struct job *job)
 	if (archive.owner.cluster == own.cluster)
 		return 0;
 	job->rules |= JOB_ASKS;
-	job_add(job, owner_replace, NULL, NULL, "Make this cluster the owner of %s, with a new history", archive.dir);
+	job_add(job, owner_replace, nullptr, nullptr, "Make this cluster the owner of %s, with a new history", archive.dir);
 	return job_say("The cluster that wrote the archive can no longer archive there. Its backups %s. Do not do this on a staging copy.",
 		       archive.owner.cluster ? "expire with later backups, by this cluster's backups_kept" : "never expire");
 }

@@ -18,12 +18,12 @@ static void result_note(const struct restoring *restoring, const char *failure)
 {
 	const struct job *job = restoring->job;
 	const struct attempts *attempts = &restoring->attempts;
-	if (!attempts->count || job->request->from || job->request->dry_run || !job->database->count || storage_check(NULL) ||
+	if (!attempts->count || job->request->from || job->request->dry_run || !job->database->count || storage_check(nullptr) ||
 	    (failure && (!restoring->archive_at_fault || (restoring->replay.result.lacks_key && !job->request->if_due))))
 		return;
 	_cleanup_free_ char *measure = restore_measure_format(&restoring->replay.result.measure);
-	(void)archive_backup_mark(attempts->history, attempts->backups_s[0], MARK_FAILED, failure, NULL);
-	(void)archive_backup_mark(attempts->history, attempts->backups_s[0], MARK_VERIFIED, failure ? NULL : measure, NULL);
+	(void)archive_backup_mark(attempts->history, attempts->backups_s[0], MARK_FAILED, failure, nullptr);
+	(void)archive_backup_mark(attempts->history, attempts->backups_s[0], MARK_VERIFIED, failure ? nullptr : measure, nullptr);
 	for (size_t i = 0; i < restoring->archive.count; i++)
 		spans_record(&restoring->archive.histories[i], true);
 	source_hurry(job->database);
@@ -32,7 +32,7 @@ static void result_note(const struct restoring *restoring, const char *failure)
 static int verdict_print(const struct restoring *restoring, int rc)
 {
 	struct job *job = restoring->job;
-	result_note(restoring, rc ? job->err.sentence : NULL);
+	result_note(restoring, rc ? job->err.sentence : nullptr);
 	if (rc)
 		return -1;
 	restoring_end_print(restoring);
@@ -49,7 +49,7 @@ int verify_command(struct job *job)
 	job->failure = "Not verified";
 	automatic_await(job);
 	job_leaves(job, "The next backup or verification on this node removes the temporary copy.");
-	job_add(job, restoring_in_scratch_place, &restoring, NULL, "Restore the backup in %s, check all tables, and remove that copy",
+	job_add(job, restoring_in_scratch_place, &restoring, nullptr, "Restore the backup in %s, check all tables, and remove that copy",
 		scratch_place(job->database));
 	return verdict_print(&restoring, restoring_open(&restoring, job) || job_run(job));
 }
@@ -69,14 +69,14 @@ int verify_if_due(const struct job_step *step)
 	if (!decide_verification(archive_newest_marked(history, MARK_VERIFIED), archive_backup_failed(history), clock_wall_s()))
 		return 0;
 	/* The copy leaves half as much again to production, which may be on the same disk. */
-	bool failed =
-	    restoring_open(&restoring, job) ||
-	    space_check(scratch_place(job->database), restoring_bytes(&restoring, NULL) / 2 * 3, "an automatic verification", &job->err) ||
-	    restoring_in_scratch_place(&(struct job_step){.job = job, .data = &restoring});
+	bool failed = restoring_open(&restoring, job) ||
+		      space_check(scratch_place(job->database), restoring_bytes(&restoring, nullptr) / 2 * 3, "an automatic verification",
+				  &job->err) ||
+		      restoring_in_scratch_place(&(struct job_step){.job = job, .data = &restoring});
 	strbuf_clear(&job->advice);
-	if (failed && (!restoring.archive_at_fault || !restoring.attempts.count || storage_check(NULL))) {
+	if (failed && (!restoring.archive_at_fault || !restoring.attempts.count || storage_check(nullptr))) {
 		_cleanup_free_ char *why = str_printf("on %.64s, %s", local_node_name(), job->err.sentence);
-		if (archive_backup_mark(history, history->backups[history->backup_count - 1], MARK_SKIPPED, why, NULL))
+		if (archive_backup_mark(history, history->backups[history->backup_count - 1], MARK_SKIPPED, why, nullptr))
 			return -1;
 		source_hurry(job->database);
 	}

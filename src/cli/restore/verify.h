@@ -1,6 +1,5 @@
 /* verify.h - proves a backup by restoring it, and notes the result in the archive. */
-#ifndef SYSTOLE_CLI_RESTORE_VERIFY_H
-#define SYSTOLE_CLI_RESTORE_VERIFY_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -8,5 +7,3 @@
 int verify_command(struct job *job);
 /* Verifies the newest backup, if that is due and there is ample room. The archive gets the result, or why there is none. */
 int verify_if_due(const struct job_step *step);
-
-#endif

@@ -14,7 +14,7 @@ char *why_not_right_property(struct rule_check *check)
 char *why_not_set_property(struct rule_check *check)
 {
 	_cleanup_free_ char *value = rule_property(check, check->rule->what);
-	return value ? NULL : str_dup("not set");
+	return value ? nullptr : str_dup("not set");
 }
 
 bool fencing_is_off(struct rule_check *check)
@@ -34,5 +34,5 @@ char *why_not_without_two_node(struct rule_check *check)
 {
 	_cleanup_free_ char *value = corosync_value(check->texts->corosync, "/quorum/two_node");
 	bool is_fenced_pair = cluster_is_lone_pair(check) && !fencing_is_off(check);
-	return str_equal(value, "1") && !is_fenced_pair ? str_dup(value) : NULL;
+	return str_equal(value, "1") && !is_fenced_pair ? str_dup(value) : nullptr;
 }

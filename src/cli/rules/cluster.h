@@ -1,6 +1,5 @@
 /* cluster.h - the rules for Pacemaker's properties and Corosync's quorum. Pure. */
-#ifndef SYSTOLE_CLI_RULES_CLUSTER_H
-#define SYSTOLE_CLI_RULES_CLUSTER_H
+#pragma once
 
 #include "query.h"
 
@@ -12,5 +11,3 @@ bool cluster_is_lone_pair(const struct rule_check *check);
 bool fencing_is_off(struct rule_check *check);
 /* Finds two_node where there is no such pair, or no fencing. A fenced pair that lacks it is a hazard. */
 char *why_not_without_two_node(struct rule_check *check);
-
-#endif

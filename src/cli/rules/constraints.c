@@ -18,20 +18,20 @@
 char *rule_address_find(struct rule_check *check)
 {
 	if (rule_query_exists(check, CONSTRAINTS "//resource_ref[" OF_DATABASE("@id") "]"))
-		return NULL;
+		return nullptr;
 	char *following = rule_query_text(check, "string(" FOLLOWING_ADDRESS "/@id)");
 	return following ? following : rule_query_text(check, "string(" LOOSE_ADDRESS "/@id)");
 }
 
 char *why_not_address_colocated(struct rule_check *check)
 {
-	return rule_query_exists(check, FOLLOWING_ADDRESS "[@id=$address]") ? NULL : str_dup("none");
+	return rule_query_exists(check, FOLLOWING_ADDRESS "[@id=$address]") ? nullptr : str_dup("none");
 }
 
 char *why_not_restart_finished(struct rule_check *check)
 {
 	if (check->texts->command_runs)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *command = overview_find(
 	    check->overview, "substring-after(//rule[starts-with(@id, '" RESTART_ID "%s')]/@id, '" RESTART_BY "')", check->database->name);
 	const char *node = check->database->restarting_node;
@@ -44,7 +44,7 @@ char *why_not_restart_finished(struct rule_check *check)
 		return str_printf("it keeps the server of %s down", node);
 	return rule_query_exists(check, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")
 		   ? str_dup("it has changed parameters on some nodes")
-		   : NULL;
+		   : nullptr;
 }
 
 char *force_unfinished(const struct overview *overview, const struct database *database)
@@ -62,9 +62,9 @@ char *force_unfinished(const struct overview *overview, const struct database *d
 
 char *why_not_force_finished(struct rule_check *check)
 {
-	check->detail = check->texts->command_runs ? NULL : force_unfinished(check->overview, check->database);
+	check->detail = check->texts->command_runs ? nullptr : force_unfinished(check->overview, check->database);
 	if (!check->detail)
-		return NULL;
+		return nullptr;
 	check->detail[strlen(check->detail) - 1] = '\0';
 	return str_dup("it keeps nodes from being promoted");
 }
@@ -74,5 +74,5 @@ char *why_not_free_to_move(struct rule_check *check)
 	check->detail = str_dup(check->database->pinned_to);
 	return check->detail && !check->texts->command_runs
 		   ? str_printf("a constraint left by a move pins the primary to %s", check->detail)
-		   : NULL;
+		   : nullptr;
 }

@@ -1,6 +1,5 @@
 /* constraints.h - the rules for the constraints of a database and its virtual IP. Pure. */
-#ifndef SYSTOLE_CLI_RULES_CONSTRAINTS_H
-#define SYSTOLE_CLI_RULES_CONSTRAINTS_H
+#pragma once
 
 #include "query.h"
 
@@ -19,5 +18,3 @@ char *why_not_free_to_move(struct rule_check *check);
 
 /* Returns the lost nodes of a `systole force-quorum` that has not ended, each followed by a blank; NULL: there is none. The caller frees. */
 char *force_unfinished(const struct overview *overview, const struct database *database);
-
-#endif

@@ -1,6 +1,5 @@
 /* fencing.h - the rules for fencing, and for a cluster without it. Pure. */
-#ifndef SYSTOLE_CLI_RULES_FENCING_H
-#define SYSTOLE_CLI_RULES_FENCING_H
+#pragma once
 
 #include "query.h"
 
@@ -10,5 +9,3 @@ char *why_not_others_fenced(struct rule_check *check);
 char *why_not_frozen_without_quorum(struct rule_check *check);
 char *why_not_devices_working(struct rule_check *check);
 char *why_not_fencing_delayed(struct rule_check *check);
-
-#endif

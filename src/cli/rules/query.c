@@ -19,7 +19,7 @@ bool rule_query_exists(struct rule_check *check, const char *expression)
 xmlNode *rule_query_element(const struct rule_check *check, const char *expression)
 {
 	xmlXPathObject *found = xmlXPathEvalExpression(BAD_CAST expression, check->xpath);
-	xmlNode *element = found && found->nodesetval && found->nodesetval->nodeNr ? found->nodesetval->nodeTab[0] : NULL;
+	xmlNode *element = found && found->nodesetval && found->nodesetval->nodeNr ? found->nodesetval->nodeTab[0] : nullptr;
 	xmlXPathFreeObject(found);
 	return element;
 }
@@ -48,6 +48,6 @@ char *why_not_right_value(const struct rule *rule, const char *value)
 	bool is, wanted;
 	const char *counts = value ? value : rule->unset;
 	if (str_equal(counts, rule->right) || (counts && parse_bool(counts, &is) && parse_bool(rule->right, &wanted) && is == wanted))
-		return NULL;
+		return nullptr;
 	return str_dup(value ? value : "not set");
 }

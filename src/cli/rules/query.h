@@ -1,9 +1,7 @@
 /* query.h - what all rules share: their form, and queries on the CIB. Pure. */
-#ifndef SYSTOLE_CLI_RULES_QUERY_H
-#define SYSTOLE_CLI_RULES_QUERY_H
+#pragma once
 
 #include <libxml/xpath.h>
-#include <stdbool.h>
 
 #include "cli/cib/xpath.h"
 #include "cli/rules/rules.h"
@@ -55,5 +53,3 @@ struct words rule_query_words(struct rule_check *check, const char *expression);
 char *rule_property(struct rule_check *check, const char *name);
 /* Returns NULL if the value, or for NULL its default, is what the rule wants (yes = true = 1); else a copy of it, or of "not set". */
 char *why_not_right_value(const struct rule *rule, const char *value);
-
-#endif

@@ -37,11 +37,11 @@ static char *why_not_two_monitors(struct rule_check *check, const char *own, boo
 	size_t count = 0;
 	uint64_t ms;
 	if (!primitive || !monitor_is_configured(primitive, of_primary))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < mine.count; i++)
 		count += !parse_duration_ms(mine.items[i], &ms) || (ms > 0 && intervals_count(&all, ms) == 1);
 	check->detail = str_dup(monitor_free_interval(primitive, of_primary));
-	return count >= 2 ? NULL : str_dup("one");
+	return count >= 2 ? nullptr : str_dup("one");
 }
 
 char *why_not_primary_monitored(struct rule_check *check)
@@ -73,7 +73,7 @@ char *why_not_long_timeouts(struct rule_check *check)
 		strbuf_addf(&detail, " op %s timeout=%s", action->name, action->timeout);
 	}
 	check->detail = strbuf_take(&detail);
-	return present.text ? strbuf_take(&present) : NULL;
+	return present.text ? strbuf_take(&present) : nullptr;
 }
 
 #define META_ATTRIBUTE(name)                                                                                                         \
@@ -85,7 +85,7 @@ char *why_not_failures_expiring(struct rule_check *check)
 	_cleanup_free_ char *most = rule_query_text(check, META_ATTRIBUTE("migration-threshold")),
 			    *forgotten = rule_query_text(check, META_ATTRIBUTE("failure-timeout"));
 	if (!most || str_in_list("INFINITY +INFINITY 0", most) || (forgotten && !str_in_list("0 0s", forgotten)))
-		return NULL;
+		return nullptr;
 	return str_printf("%s, with migration-threshold=%s", forgotten ? forgotten : "not set", most);
 }
 
@@ -107,5 +107,5 @@ char *why_not_sole_supervisor(struct rule_check *check)
 			return str_printf("%s has the same data directory", check->detail);
 		}
 	}
-	return NULL;
+	return nullptr;
 }

@@ -1,6 +1,5 @@
 /* resource.h - the rules for a database's resource: its clone, meta attributes and operations. Pure. */
-#ifndef SYSTOLE_CLI_RULES_RESOURCE_H
-#define SYSTOLE_CLI_RULES_RESOURCE_H
+#pragma once
 
 #include "query.h"
 
@@ -13,5 +12,3 @@ char *why_not_long_timeouts(struct rule_check *check);
 /* Returns the settings if a finite migration-threshold without failure-timeout keeps a node out until a cleanup, else NULL. */
 char *why_not_failures_expiring(struct rule_check *check);
 char *why_not_sole_supervisor(struct rule_check *check);
-
-#endif

@@ -19,27 +19,27 @@
 
 /* The rules that the agent knows too are in io/hazards/cluster_hazards.c. */
 static const struct rule rules[] = {
-    {"fencing", SCOPE_CLUSTER, why_not_devices_working, NULL, "a device that works",
+    {"fencing", SCOPE_CLUSTER, why_not_devices_working, nullptr, "a device that works",
      "or there is no failover from a node that does not answer; crm_mon says why the device has failed",
      "pcs stonith cleanup {detail}     # after you have fixed the cause",
      "crm_resource --cleanup --resource {detail}     # after you have fixed the cause"},
-    {"fencing delay", SCOPE_CLUSTER, why_not_fencing_delayed, NULL, "a delay on one of the two nodes",
+    {"fencing delay", SCOPE_CLUSTER, why_not_fencing_delayed, nullptr, "a delay on one of the two nodes",
      "or both nodes fence each other in a network split", "pcs stonith update {detail} pcmk_delay_base={value}",
      "crm_resource --resource {detail} --set-parameter pcmk_delay_base --parameter-value {value}"},
-    {"resources without fencing", SCOPE_CLUSTER, why_not_others_fenced, NULL, "a watchdog or a device",
+    {"resources without fencing", SCOPE_CLUSTER, why_not_others_fenced, nullptr, "a watchdog or a device",
      "or they may run on two nodes at once; see \"Fencing\" in the guide", "pcs property set stonith-enabled=true     # when there is one",
      "crm_attribute --name stonith-enabled --update true     # when there is one"},
     {"no-quorum-policy", SCOPE_CLUSTER, why_not_frozen_without_quorum, "stop", "freeze",
      "or a network outage of two seconds restarts every server", MENDS_PROPERTY},
-    {"two_node", SCOPE_CLUSTER, why_not_without_two_node, NULL, "1 for two nodes with fencing and no quorum device, otherwise not set",
+    {"two_node", SCOPE_CLUSTER, why_not_without_two_node, nullptr, "1 for two nodes with fencing and no quorum device, otherwise not set",
      "because it lets one node keep quorum without the other",
      "on all nodes, in " COROSYNC_CONF ", section quorum: no two_node; then corosync-cfgtool -R",
      "on all nodes, in " COROSYNC_CONF ", section quorum: no two_node; then corosync-cfgtool -R"},
     {"maintenance-mode", SCOPE_CLUSTER, why_not_right_property, "false", "false", "or nothing is started, promoted or recovered",
      MENDS_PROPERTY},
-    {"load-threshold", SCOPE_CLUSTER, why_not_set_property, NULL, "10000%",
+    {"load-threshold", SCOPE_CLUSTER, why_not_set_property, nullptr, "10000%",
      "or a busy node runs the actions of a failover one after the other", MENDS_PROPERTY},
-    {"cluster-delay", SCOPE_CLUSTER, why_not_set_property, NULL, "10s",
+    {"cluster-delay", SCOPE_CLUSTER, why_not_set_property, nullptr, "10s",
      "or a failover takes a minute longer if Pacemaker's coordinator (DC) dies during it", MENDS_PROPERTY},
     {"start-failure-is-fatal", SCOPE_CLUSTER, why_not_right_property, "true", "false",
      "or a node whose start has failed once is left out until somebody cleans up", MENDS_PROPERTY},
@@ -47,36 +47,35 @@ static const struct rule rules[] = {
     {"notify", SCOPE_CLONE, why_not_right_meta, "false", "true", "because elections run in notifications; set it on the clone", MENDS_META},
     {"interleave", SCOPE_CLONE, why_not_right_meta, "false", "true",
      "or a change to another clone on one node restarts the servers on all nodes", MENDS_META},
-    {"failure-timeout", SCOPE_CLONE, why_not_failures_expiring, NULL, "60s",
+    {"failure-timeout", SCOPE_CLONE, why_not_failures_expiring, nullptr, "60s",
      "or a node that has failed too often is left out until somebody cleans up", MENDS_META},
-    {"monitors of the primary", SCOPE_DATABASE, why_not_primary_monitored, NULL, "two, each with a unique interval",
+    {"monitors of the primary", SCOPE_DATABASE, why_not_primary_monitored, nullptr, "two, each with a unique interval",
      "because Pacemaker may stop running one", "pcs resource op add {db} monitor interval={detail} timeout=20s role=Promoted --force",
      "crm configure monitor {db}:Promoted {detail}:20s"},
-    {"monitors of the replicas", SCOPE_DATABASE, why_not_replicas_monitored, NULL, "two, each with a unique interval",
+    {"monitors of the replicas", SCOPE_DATABASE, why_not_replicas_monitored, nullptr, "two, each with a unique interval",
      "because Pacemaker may stop running one", "pcs resource op add {db} monitor interval={detail} timeout=20s role=Unpromoted --force",
      "crm configure monitor {db}:Unpromoted {detail}:20s"},
-    {"timeouts", SCOPE_DATABASE, why_not_long_timeouts, NULL, "at least the agent's defaults",
+    {"timeouts", SCOPE_DATABASE, why_not_long_timeouts, nullptr, "at least the agent's defaults",
      "or Pacemaker aborts actions that would have succeeded", "pcs resource update {db}{detail}",
      "crm configure edit {db}, and there:{detail}"},
-    {"other supervisor", SCOPE_DATABASE, why_not_sole_supervisor, NULL, "none",
+    {"other supervisor", SCOPE_DATABASE, why_not_sole_supervisor, nullptr, "none",
      "because both resources would start and stop the same server", "pcs resource delete {detail}     # may restart the server",
      "crm resource stop {detail}; crm configure delete {detail}     # may restart the server"},
-    {FINDING_COLOCATION, SCOPE_ADDRESS, why_not_address_colocated, NULL, "with the primary", "or clients reach a replica",
+    {FINDING_COLOCATION, SCOPE_ADDRESS, why_not_address_colocated, nullptr, "with the primary", "or clients reach a replica",
      "pcs constraint colocation add {address} with Promoted {clone}",
      "crm configure colocation {address}-with-primary inf: {address} {clone}:Promoted"},
-    {"restart", SCOPE_CLONE, why_not_restart_finished, NULL, "finished", "so run the command again if it was interrupted",
+    {"restart", SCOPE_CLONE, why_not_restart_finished, nullptr, "finished", "so run the command again if it was interrupted",
      "systole {detail}", "systole {detail}"},
-    {"force-quorum", SCOPE_CLONE, why_not_force_finished, NULL, "finished", "so run the command again if it was interrupted",
+    {"force-quorum", SCOPE_CLONE, why_not_force_finished, nullptr, "finished", "so run the command again if it was interrupted",
      "systole force-quorum {detail}", "systole force-quorum {detail}"},
-    {"role", SCOPE_CLONE, why_not_free_to_move, NULL, "no such constraint", "because it moves the primary back to that node",
+    {"role", SCOPE_CLONE, why_not_free_to_move, nullptr, "no such constraint", "because it moves the primary back to that node",
      "crm_resource --clear --resource {clone} --node {detail}", "crm_resource --clear --resource {clone} --node {detail}"},
 };
 
 #define URGENT_RULES "maintenance-mode notify role fencing restart force-quorum" /* see `now` in struct finding */
 
-static char *quote_nothing(void *context, const char *text)
+static char *quote_nothing(void *, const char *text)
 {
-	(void)context;
 	return str_dup(text);
 }
 
@@ -93,7 +92,7 @@ static char *fix_command_render(const struct rule_check *check)
 	    {"clone", database && database->clone ? database->clone : ""},
 	    {"address", check->address ? check->address : ""},
 	};
-	return statement_render(check->texts->pcs ? rule->pcs : rule->plain, names, ARRAY_LENGTH(names), quote_nothing, NULL);
+	return statement_render(check->texts->pcs ? rule->pcs : rule->plain, names, countof(names), quote_nothing, nullptr);
 }
 
 static bool rule_applies(const struct rule_check *check, const struct rule *rule)
@@ -124,7 +123,7 @@ static void hazard_tell(void *data, const struct hazard *hazard)
 	_cleanup_free_ char *why = str_printf("or %s", hazard->harm);
 	struct finding finding = {.what = hazard->what, .present = hazard->present, .right = hazard->right, .why = why};
 	finding.now = !hazard->in_summary;
-	finding.where = check->database ? check->database->name : NULL;
+	finding.where = check->database ? check->database->name : nullptr;
 	finding.command = check->texts->pcs ? hazard->pcs : hazard->plain;
 	listener->tell(listener->data, &finding);
 }
@@ -134,20 +133,20 @@ static size_t hazards_apply(struct listener *listener)
 	const struct rule_check *check = listener->check;
 	const struct hazard_sources sources = {rule_query_element(check, CONFIGURATION), check->texts->corosync,
 					       check->texts->wants_fencing};
-	const char *resource = check->database ? check->database->name : NULL;
+	const char *resource = check->database ? check->database->name : nullptr;
 	return sources.configuration ? hazards_find(&sources, resource, hazard_tell, listener) : 0;
 }
 
 static size_t rules_apply(struct rule_check *check, void (*tell)(void *data, const struct finding *finding), void *data)
 {
 	size_t right = hazards_apply(&(struct listener){check, tell, data});
-	for (size_t i = 0; i < ARRAY_LENGTH(rules); i++) {
+	for (size_t i = 0; i < countof(rules); i++) {
 		if (!rule_applies(check, &rules[i]))
 			continue;
 		check->rule = &rules[i];
 		_cleanup_free_ char *present = rules[i].why_not(check), *command = fix_command_render(check);
 		const struct finding finding = {.what = rules[i].what,
-						.where = check->database ? check->database->name : NULL,
+						.where = check->database ? check->database->name : nullptr,
 						.present = present,
 						.right = rules[i].right,
 						.why = rules[i].why,
@@ -157,8 +156,8 @@ static size_t rules_apply(struct rule_check *check, void (*tell)(void *data, con
 		if (present)
 			tell(data, &finding);
 		right += !present;
-		str_set(&check->detail, NULL);
-		str_set(&check->value, NULL);
+		str_set(&check->detail, nullptr);
+		str_set(&check->value, nullptr);
 	}
 	return right;
 }
@@ -167,7 +166,7 @@ size_t rules_check(const struct rules_texts *texts, const struct overview *overv
 		   void (*tell)(void *data, const struct finding *finding), void *data)
 {
 	xmlDoc *document = overview->document;
-	struct rule_check check = {.texts = texts, .overview = overview, .xpath = document ? xmlXPathNewContext(document) : NULL};
+	struct rule_check check = {.texts = texts, .overview = overview, .xpath = document ? xmlXPathNewContext(document) : nullptr};
 	size_t right = check.xpath ? rules_apply(&check, tell, data) : 0;
 	for (size_t i = 0; check.xpath && i < overview->count; i++) {
 		check.database = &overview->databases[i];
@@ -177,7 +176,7 @@ size_t rules_check(const struct rules_texts *texts, const struct overview *overv
 		xpath_variable_set(check.xpath, "address", check.address);
 		right += maintenance_check(check.database, tell, data);
 		right += rules_apply(&check, tell, data);
-		str_set(&check.address, NULL);
+		str_set(&check.address, nullptr);
 	}
 	xmlXPathFreeContext(check.xpath);
 	return right;

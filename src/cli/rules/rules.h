@@ -1,8 +1,6 @@
 /* rules.h - compares the configuration of Pacemaker and Corosync with what a database needs. Pure: texts are handed in. */
-#ifndef SYSTOLE_CLI_RULES_RULES_H
-#define SYSTOLE_CLI_RULES_RULES_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "cli/view/finding.h"
@@ -18,5 +16,3 @@ struct rules_texts {
 /* Checks the cluster's configuration against all rules, calls `tell` for each violation, and returns how many rules passed. */
 size_t rules_check(const struct rules_texts *texts, const struct overview *overview,
 		   void (*tell)(void *data, const struct finding *finding), void *data);
-
-#endif

@@ -28,12 +28,12 @@ static int lines_run(const struct job_step *step)
 	const struct line_range *range = step->data;
 	struct error *err = &step->job->err;
 	for (const struct command_line *line = range->first; line < range->end; line++) {
-		_cleanup_(secret_free) char *input = line->input ? setup_reveal(range->setup, line->input, false) : NULL;
+		_cleanup_(secret_free) char *input = line->input ? setup_reveal(range->setup, line->input, false) : nullptr;
 		job_progress("Running command %td of %td.", line - range->first + 1, range->end - range->first);
 		if (line->by_hand || command_line_apply(line, input, err) == 0)
 			continue;
 		_cleanup_free_ char *failed = command_shown(line),
-				    *before = line > range->first && line[-1].by_hand ? command_text(line - 1) : NULL;
+				    *before = line > range->first && line[-1].by_hand ? command_text(line - 1) : nullptr;
 		puts(failed);
 		return before ? error_wrap(err, "the nodes may not be authenticated to each other yet; if so, first run: %s", before) : -1;
 	}
@@ -50,12 +50,12 @@ static int configuration_prepare(const struct job_step *step)
 static int configuration_load(const struct job_step *step)
 {
 	const struct line_range *range = step->data;
-	_cleanup_(secret_free) char *hidden = NULL, *whole = NULL;
+	_cleanup_(secret_free) char *hidden = nullptr, *whole = nullptr;
 	if (file_read(PREPARED, CIB_MAX, &hidden, &step->job->err))
 		return -1;
 	whole = setup_reveal(range->setup, OR_EMPTY(hidden), true);
 	int rc = file_write(PREPARED, whole, 0600, &step->job->err) ? -1 : lines_run(step);
-	(void)file_remove(PREPARED, NULL);
+	(void)file_remove(PREPARED, nullptr);
 	return rc;
 }
 
@@ -95,27 +95,27 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 	if (apparmor_steps_add(job, &setup->nodes, &config) || setup_leftovers_add(job, setup, &config))
 		return -1;
 	site_options_add(job, &site);
-	job_add(job, credentials_distribute, setup, NULL, "Write the credentials file%s", ssh ? all : "");
+	job_add(job, credentials_distribute, setup, nullptr, "Write the credentials file%s", ssh ? all : "");
 	if (ssh && !way.cib)
-		job_add(job, pcs_prepare, setup, NULL, "Prepare the nodes for pcs");
+		job_add(job, pcs_prepare, setup, nullptr, "Prepare the nodes for pcs");
 	if (lines.creating)
-		job_add(job, lines_run, &create, NULL, "%s",
+		job_add(job, lines_run, &create, nullptr, "%s",
 			!way.cib		   ? "Create the cluster, and start it"
 			: !setup->witness	   ? "Add the second link"
 			: setup->second_link.count ? "Add the second link, and mark the witness"
 						   : "Mark the witness");
 	if (!way.crmsh)
-		job_add(job, configuration_prepare, &prepare, NULL, "Prepare Pacemaker's configuration");
-	job_add(job, units_prepare, setup, NULL, "Enable the metrics timer, and have Pacemaker wait for the data's disk");
+		job_add(job, configuration_prepare, &prepare, nullptr, "Prepare Pacemaker's configuration");
+	job_add(job, units_prepare, setup, nullptr, "Enable the metrics timer, and have Pacemaker wait for the data's disk");
 	if (!adopts) {
 		job_leaves(job, "The nodes' own servers may be stopped, and the cluster has no database yet. " JOB_AGAIN);
-		job_add(job, units_mask, setup, NULL, "Stop and mask the nodes' own database services");
+		job_add(job, units_mask, setup, nullptr, "Stop and mask the nodes' own database services");
 	}
-	job_add(job, configuration_load, &load, NULL, "Load the configuration into the cluster");
+	job_add(job, configuration_load, &load, nullptr, "Load the configuration into the cluster");
 	job_leaves(job, "The cluster is configured, and goes on by itself. `systole` and `crm_mon -1` show more.");
 	alert_load_add(job, alert);
 	if (!adopts)
-		job_add(job, first_start_wait, setup, NULL, "Wait for a primary");
+		job_add(job, first_start_wait, setup, nullptr, "Wait for a primary");
 	if (!alert->address && !job->request->dry_run)
 		job_say("To be told of failovers and troubles, run afterwards:\n    systole setup --apply%s --alert ADDRESS",
 			ssh ? " --ssh" : "");

@@ -1,6 +1,5 @@
 /* apply.h - the steps of `systole setup --apply`. */
-#ifndef SYSTOLE_CLI_SETUP_APPLY_H
-#define SYSTOLE_CLI_SETUP_APPLY_H
+#pragma once
 
 #include "cli/alert/setup_alert.h"
 #include "cli/job/job.h"
@@ -8,5 +7,3 @@
 
 /* Checks the nodes, and plans and runs the steps that create the cluster and the database. */
 int setup_apply(struct job *job, struct setup *setup, struct setup_way way, const struct existing *existing, struct alert_plan *alert);
-
-#endif

@@ -23,7 +23,7 @@ static struct forecast_part scheduler_part(const struct overview *overview)
 	uint64_t ms = 0;
 	if (!delay || !parse_duration_ms(delay, &ms) || !ms)
 		return (struct forecast_part){SLEEPS_MS, "Pacemaker sleeps, without a transition-delay", str_dup(TIMING_DELAY_COMMAND)};
-	return (struct forecast_part){ms, "Pacemaker's transition-delay", ms >= 1000 ? str_dup(TIMING_DELAY_COMMAND) : NULL};
+	return (struct forecast_part){ms, "Pacemaker's transition-delay", ms >= 1000 ? str_dup(TIMING_DELAY_COMMAND) : nullptr};
 }
 
 static struct forecast_part fencing_part(const struct overview *overview, uint64_t fenced_ms)
@@ -62,14 +62,14 @@ struct forecast forecast_make(const struct overview *overview, const struct rule
 	bool slow = totem.token_ms + totem.consensus_ms > usual->token_ms * 11 / 5 && totem.token_ms != timings[TIMING_PATIENT].token_ms;
 	struct forecast forecast = {
 	    .parts = {
-		[FORECAST_TOKEN] = {totem.token_ms, "Corosync detects the failure (token)", slow ? token_advice(texts) : NULL},
+		[FORECAST_TOKEN] = {totem.token_ms, "Corosync detects the failure (token)", slow ? token_advice(texts) : nullptr},
 		[FORECAST_CONSENSUS] = {totem.consensus_ms + (arbiter ? ARBITER_MS : 0),
 					arbiter ? "the other nodes agree (consensus), and the quorum device votes"
 						: "the other nodes agree (consensus)",
-					NULL},
+					nullptr},
 		[FORECAST_SCHEDULER] = scheduler_part(overview),
 		[FORECAST_FENCING] = fencing_part(overview, fenced_ms),
-		[FORECAST_PROMOTION] = {PROMOTION_MS, "election, promotion and virtual IP", NULL},
+		[FORECAST_PROMOTION] = {PROMOTION_MS, "election, promotion and virtual IP", nullptr},
 	    }};
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
 		forecast.ms += forecast.parts[i].ms;
@@ -127,6 +127,6 @@ char *forecast_text(const struct forecast *forecast)
 void forecast_clear(struct forecast *forecast)
 {
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
-		str_set(&forecast->parts[i].shorter, NULL);
-	str_set(&forecast->slowest.name, NULL);
+		str_set(&forecast->parts[i].shorter, nullptr);
+	str_set(&forecast->slowest.name, nullptr);
 }

@@ -1,6 +1,5 @@
 /* forecast.h - how long writes will pause when the primary's node dies, by the settings in force. Pure. */
-#ifndef SYSTOLE_CLI_SETUP_FORECAST_H
-#define SYSTOLE_CLI_SETUP_FORECAST_H
+#pragma once
 
 #include "cli/cib/other_resources.h"
 #include "cli/rules/rules.h"
@@ -31,5 +30,3 @@ struct forecast forecast_make(const struct overview *overview, const struct rule
 /* Returns the forecast as lines for a screen, with the commands that would shorten it. The caller frees. */
 char *forecast_text(const struct forecast *forecast);
 void forecast_clear(struct forecast *forecast);
-
-#endif

@@ -22,7 +22,7 @@ static char *field_of(const char *record, const char *key)
 /* Runs a call of scripts/installation.sh on the host, and parses the records that it prints. */
 static int records_read(const char *host, const char *const *call, struct installations *ret, struct error *err)
 {
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = nullptr;
 	struct installations found = {0};
 	if (remote_run(host, call, &output, err))
 		return error_wrap(err, "the server's options cannot be read");
@@ -72,7 +72,7 @@ char *installation_option(const struct installation *installation, const char *n
 bool host_paths_equal(const char *host, const char *one, const char *other)
 {
 	struct error ignored;
-	return setting_values_equal(one, other) || remote_run(host, WORDS("same_file", one, other), NULL, &ignored) == 0;
+	return setting_values_equal(one, other) || remote_run(host, WORDS("same_file", one, other), nullptr, &ignored) == 0;
 }
 
 void installation_clear(struct installation *installation)

@@ -36,7 +36,7 @@ int leftovers_add(struct job *job, const char *host, struct config *config)
 	_cleanup_(installation_clear) struct installation data = {0};
 	_cleanup_(store_close) struct context paths = {.config.datadir = config->datadir};
 	store_open(&paths, config->instance.resource);
-	_cleanup_free_ char *state = NULL, *saved = saved_path(paths.state_dir, "TIME");
+	_cleanup_free_ char *state = nullptr, *saved = saved_path(paths.state_dir, "TIME");
 	if (installation_read(host, config->binary, config->config, config->datadir, &data, &job->err) ||
 	    remote_run(host, WORDS("path_print", paths.state_dir), &state, &job->err))
 		return -1;
@@ -47,7 +47,7 @@ int leftovers_add(struct job *job, const char *host, struct config *config)
 	if (!*data.schemas && !*state)
 		return 0;
 	job_add(job, leftovers_save, config, host, "Save its data to %s/" OWN_DAMAGED "/TIME, until you remove it", config->datadir);
-	return remote_run(host, WORDS("systole_require", "0.4.0"), NULL, &job->err);
+	return remote_run(host, WORDS("systole_require", "0.4.0"), nullptr, &job->err);
 }
 
 #define FORGET "\"Forgetting a resource\" in the guide"
@@ -56,7 +56,7 @@ int leftovers_add(struct job *job, const char *host, struct config *config)
 static int state_find(struct job *job, const char *host, const struct config *config, bool *ret_found)
 {
 	_cleanup_(store_close) struct context paths = {.config.datadir = config->datadir};
-	_cleanup_free_ char *found = NULL;
+	_cleanup_free_ char *found = nullptr;
 	store_open(&paths, config->instance.resource);
 	int rc = remote_run(host, WORDS("path_print", paths.local_file), &found, &job->err);
 	*ret_found = !str_empty(found);
@@ -66,7 +66,7 @@ static int state_find(struct job *job, const char *host, const struct config *co
 static int state_retire(const struct job_step *step)
 {
 	const struct config *config = step->data;
-	return remote_run(step->node, WORDS("state_retire", config->instance.resource), NULL, &step->job->err);
+	return remote_run(step->node, WORDS("state_retire", config->instance.resource), nullptr, &step->job->err);
 }
 
 static int state_retire_add(struct job *job, const char *host, struct config *config)
@@ -82,14 +82,14 @@ static int state_retire_add(struct job *job, const char *host, struct config *co
 int witness_leftovers_add(struct job *job, const char *host, struct config *config)
 {
 	bool has_state;
-	if (remote_run(host, WORDS("witness_fits", config->datadir), NULL, &job->err) || state_find(job, host, config, &has_state))
+	if (remote_run(host, WORDS("witness_fits", config->datadir), nullptr, &job->err) || state_find(job, host, config, &has_state))
 		return -1;
 	return has_state ? state_retire_add(job, host, config) : 0;
 }
 
 int setup_leftovers_add(struct job *job, const struct setup *setup, struct config *config)
 {
-	const char *former = NULL, *new = NULL;
+	const char *former = nullptr, *new = nullptr;
 	for (char **node = setup->nodes.items; *node; node++) {
 		_cleanup_(installation_clear) struct installation data = {0};
 		bool has_state;
@@ -119,7 +119,7 @@ int setup_leftovers_add(struct job *job, const struct setup *setup, struct confi
 		return 0;
 	/* The witness of the same pair may be the only one to know that a node has unreplicated writes. */
 	return new ? witness_leftovers_add(job, setup->witness, config)
-		   : remote_run(setup->witness, WORDS("witness_fits", config->datadir), NULL, &job->err);
+		   : remote_run(setup->witness, WORDS("witness_fits", config->datadir), nullptr, &job->err);
 }
 
 /* Saves the data directory's .systole-* entries, except OWN_DAMAGED, into `aside`. Left there, an unfinished copy would be put in place,
@@ -145,7 +145,7 @@ static int data_save(const struct context *ctx, const char *stamp, struct error 
 		      aside_make(datadir, OWN_DAMAGED, stamp, &aside, err) || hidden_move(path, datadir, aside, err) ||
 		      entries_move(datadir, aside, err) || dir_sync_all(path, err);
 	const int opened[] = {aside, datadir, lock};
-	for (size_t i = 0; i < ARRAY_LENGTH(opened); i++)
+	for (size_t i = 0; i < countof(opened); i++)
 		if (opened[i] >= 0)
 			close(opened[i]);
 	if (failed)
@@ -167,7 +167,7 @@ int leftovers_save_here(const char *resource, const char *datadir, struct error 
 {
 	_cleanup_free_ char *instance = str_printf("OCF_RESOURCE_INSTANCE=%s", resource),
 			    *parameter = str_printf("OCF_RESKEY_datadir=%s", datadir), *before = str_printf("%s/" OWN_DAMAGED "/", datadir);
-	char *const env[] = {instance, parameter, NULL};
+	char *const env[] = {instance, parameter, nullptr};
 	struct context ctx;
 	char stamp[17];
 	if (path_exists(COROSYNC_CONF) != PRESENCE_NO)

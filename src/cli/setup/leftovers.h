@@ -1,7 +1,6 @@
 /* leftovers.h - finds and saves the data and the state that a machine has from earlier use, so that it joins a cluster as an empty node.
  * It deletes nothing. */
-#ifndef SYSTOLE_CLI_SETUP_LEFTOVERS_H
-#define SYSTOLE_CLI_SETUP_LEFTOVERS_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -13,6 +12,4 @@ int witness_leftovers_add(struct job *job, const char *host, struct config *conf
  * them: that is the same cluster again. Without --ssh it looks only at this machine. */
 int setup_leftovers_add(struct job *job, const struct setup *setup, struct config *config);
 /* Moves this machine's data and state aside, for `systole setup --save-data`. Refuses on a node of a cluster. */
-int leftovers_save_here(const char *resource, const char *datadir, struct error *err);
-
-#endif
+[[nodiscard]] int leftovers_save_here(const char *resource, const char *datadir, struct error *err);

@@ -67,8 +67,8 @@ static int names_check(struct job *job, const struct setup *setup)
 	_cleanup_(words_clear) struct words members = setup_members(setup);
 	for (size_t i = 0; i < members.count; i++) {
 		const char *name = members.items[i];
-		struct addrinfo *found = NULL;
-		int rc = getaddrinfo(name, NULL, NULL, &found);
+		struct addrinfo *found = nullptr;
+		int rc = getaddrinfo(name, nullptr, nullptr, &found);
 		if (rc)
 			return job_fail(job, "%s has no address (%s): write it into /etc/hosts on all nodes", name, gai_strerror(rc));
 		freeaddrinfo(found);

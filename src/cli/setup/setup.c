@@ -47,7 +47,7 @@ static int nodes_read(struct setup *setup, struct error *err)
 {
 	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
 	_cleanup_strbuf_ struct strbuf names = {0};
-	if (cluster_nodes_query(NULL, &nodes, clock_now_ms() + WAIT_ANSWER_MS, err))
+	if (cluster_nodes_query(nullptr, &nodes, clock_now_ms() + WAIT_ANSWER_MS, err))
 		return -1;
 	if (nodes.count)
 		qsort(nodes.items, nodes.count, sizeof(*nodes.items), names_compare);
@@ -60,7 +60,7 @@ static int nodes_read(struct setup *setup, struct error *err)
 static int cluster_read(struct job *job, struct setup *setup, struct setup_way *way)
 {
 	_cleanup_(command_lines_clear) struct command_lines lines = {0};
-	_cleanup_free_ char *cib = NULL;
+	_cleanup_free_ char *cib = nullptr;
 	bool lacks_device = false;
 	if (cluster_cib(&cib, clock_now_ms() + WAIT_ANSWER_MS, &job->err))
 		return error_wrap(&job->err, COROSYNC_CONF " exists, but Pacemaker does not answer: pcs cluster start --all");
@@ -90,13 +90,13 @@ static const char *why_not_set_up(const struct request *request, const char *cor
 	if (corosync && corosync_facts(corosync).alone && !request->ssh)
 		return "this machine is still the one-node cluster that its package set up. Add --ssh, or run on each node: pcs cluster "
 		       "destroy; then run this again";
-	return NULL;
+	return nullptr;
 }
 
 /* Begins the job, unless why_not_set_up() refuses. On a node of a cluster it reads that, and with --apply takes the cluster lock. */
 static int setup_begin(struct job *job, struct setup *setup, struct setup_way *way)
 {
-	_cleanup_free_ char *corosync = NULL;
+	_cleanup_free_ char *corosync = nullptr;
 	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err) ||
 	    job_refuse(job, str_dup(why_not_set_up(job->request, corosync, way->crmsh))))
 		return job_misused(job);
@@ -150,7 +150,7 @@ static int archive_take(struct job *job, struct setup *setup)
 /* Finds the machines' addresses in the further networks. A cluster that has a second link keeps it. */
 static int networks_take(struct job *job, struct setup *setup, const struct setup_way *way)
 {
-	_cleanup_free_ char *corosync = NULL;
+	_cleanup_free_ char *corosync = nullptr;
 	if (setup->replication.count && words_find(&setup->parameters, "replication_address="))
 		return job_fail(job, "--replication-network and the parameter replication_address do not go together");
 	if (way->cib && setup->second_link.count && file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err))
@@ -195,13 +195,13 @@ static int machine_prepare(struct job *job, struct setup *setup)
 	    setup_config(setup, &config, &job->err))
 		return -1;
 	_cleanup_free_ char *options = origins_lines(&config),
-			    *command = job->request->mask_units ? units_remedy_by_options("", &config, options, NULL) : NULL;
+			    *command = job->request->mask_units ? units_remedy_by_options("", &config, options, nullptr) : nullptr;
 	if (command) {
 		puts(command);
-		job_add(job, own_units_mask, command, NULL, "Stop and mask this node's own database service");
+		job_add(job, own_units_mask, command, nullptr, "Stop and mask this node's own database service");
 	}
 	if (job->request->save_data)
-		job_add(job, own_data_save, config.datadir, NULL, "Save this machine's data and state, and empty its data directory");
+		job_add(job, own_data_save, config.datadir, nullptr, "Save this machine's data and state, and empty its data directory");
 	return job->request->apply ? job_run(job) : 0;
 }
 
@@ -225,7 +225,7 @@ int setup_create(struct job *job)
 	if (networks_take(job, &setup, &way) || existing_find(&setup, &existing, &job->err))
 		return -1;
 	_cleanup_free_ char *meaning = setup_meaning(&setup);
-	for (char *rest = NULL, *line = strtok_r(meaning, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+	for (char *rest = nullptr, *line = strtok_r(meaning, "\n", &rest); line; line = strtok_r(nullptr, "\n", &rest)) {
 		_cleanup_free_ char *folded = text_fold(line);
 		fprintf(stderr, "%s\n", folded);
 	}

@@ -11,14 +11,14 @@
 static int program_require(const struct setup *setup, const char *node, struct error *err)
 {
 	const char *word = words_find(&setup->parameters, "on_role_change=/");
-	return word ? remote_run(node, WORDS("files_require", strchr(word, '=') + 1), NULL, err) : 0;
+	return word ? remote_run(node, WORDS("files_require", strchr(word, '=') + 1), nullptr, err) : 0;
 }
 
 int address_foresee(const struct setup *setup, struct error *err)
 {
-	const char *inside = NULL, *outside = NULL, *full = setup->ip && strchr(setup->ip, ':') ? "128" : "32";
+	const char *inside = nullptr, *outside = nullptr, *full = setup->ip && strchr(setup->ip, ':') ? "128" : "32";
 	for (char **node = setup->nodes.items; *node; node++) {
-		_cleanup_free_ char *answer = NULL;
+		_cleanup_free_ char *answer = nullptr;
 		if (!remote_is_allowed(*node))
 			continue;
 		if (program_require(setup, *node, err) ||

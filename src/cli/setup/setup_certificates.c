@@ -14,7 +14,7 @@ static const char channel[] = SYSTOLE_MODULEDIR "/channel";
 void authority_clear(struct authority *authority)
 {
 	secret_free(&authority->secret);
-	str_set(&authority->trusted, NULL);
+	str_set(&authority->trusted, nullptr);
 }
 
 bool authority_is_foreign(const struct authority *authority)
@@ -26,7 +26,7 @@ bool authority_is_foreign(const struct authority *authority)
 static int file_compare(const char *node, const struct config *config, const char *name, char **known, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", certificates_directory(config), name);
-	_cleanup_(secret_free) char *text = NULL;
+	_cleanup_(secret_free) char *text = nullptr;
 	if (remote_run(node, WORDS("file_print", path), &text, err))
 		return -1;
 	if (*text && *known && !str_equal(text, *known))
@@ -57,7 +57,7 @@ int own_authority_check(const struct words *nodes, struct authority *authority, 
 		return error_set(err, OCF_ERR_ARGS, "the servers of %s would need certificates of the same CA",
 				 config->other_site.host ? "the other site" : "the parameter followers");
 	for (size_t i = 0; i < nodes->count; i++) {
-		_cleanup_free_ char *own = NULL;
+		_cleanup_free_ char *own = nullptr;
 		if (remote_run(nodes->items[i],
 			       WORDS("certificate_option", config->binary, config->config, OR_EMPTY(config->additional_parameters)), &own,
 			       err))
@@ -72,7 +72,7 @@ int own_authority_check(const struct words *nodes, struct authority *authority, 
 int tls_library_check(const struct words *nodes, const struct config *config, struct error *err)
 {
 	for (size_t i = 0; i < nodes->count; i++) {
-		_cleanup_free_ char *found = NULL;
+		_cleanup_free_ char *found = nullptr;
 		if (remote_run(nodes->items[i], WORDS("yassl_server_print", config->binary), &found, err))
 			return -1;
 		if (*found)
@@ -91,13 +91,13 @@ int certificate_make(const char *node, const char *names, struct authority *auth
 	return remote_run(node,
 			  WORDS("certificate_make", channel, certificates_directory(authority->config), all, authority->config->group,
 				authority->secret, authority->trusted),
-			  NULL, err);
+			  nullptr, err);
 }
 
 int certificate_inspect(const char *node, const char *address, struct authority *authority, struct error *err)
 {
 	const struct config *config = authority->config;
-	_cleanup_free_ char *until = NULL;
+	_cleanup_free_ char *until = nullptr;
 	int rc = remote_run(
 	    node, WORDS("certificate_inspect", channel, certificates_directory(config), address, config->user, config->group), &until, err);
 	authority->inspected_until_s = number_or(until, 0);

@@ -1,6 +1,5 @@
 /* setup_certificates.h - makes and checks the servers' TLS certificates on the nodes. A node's key is made there, and never leaves it. */
-#ifndef SYSTOLE_CLI_SETUP_SETUP_CERTIFICATES_H
-#define SYSTOLE_CLI_SETUP_SETUP_CERTIFICATES_H
+#pragma once
 
 #include "base/error.h"
 #include "cli/job/job.h"
@@ -21,14 +20,12 @@ enum tls database_tls(const struct database *database);
 void authority_clear(struct authority *authority);
 bool authority_is_foreign(const struct authority *authority);
 /* Reads the nodes' CA certificate and key into authority; each stays NULL if no node has it. Fails if two nodes have different ones. */
-int authority_find(const struct words *nodes, struct authority *authority, struct error *err);
+[[nodiscard]] int authority_find(const struct words *nodes, struct authority *authority, struct error *err);
 /* Fails if Systole must not use a CA of its own: somebody relies on another CA's certificates, or would need one of ours. */
-int own_authority_check(const struct words *nodes, struct authority *authority, struct error *err);
+[[nodiscard]] int own_authority_check(const struct words *nodes, struct authority *authority, struct error *err);
 /* Fails if a node's server has yaSSL, whose TLS 1.1 today's client libraries refuse. */
-int tls_library_check(const struct words *nodes, const struct config *config, struct error *err);
+[[nodiscard]] int tls_library_check(const struct words *nodes, const struct config *config, struct error *err);
 /* Gives the node the CA, which is made if there is none, and a new certificate for these names. */
-int certificate_make(const char *node, const char *names, struct authority *authority, struct error *err);
+[[nodiscard]] int certificate_make(const char *node, const char *names, struct authority *authority, struct error *err);
 /* Checks that the other nodes would accept the node's certificate for that address, and stores its expiry in inspected_until_s. */
-int certificate_inspect(const char *node, const char *address, struct authority *authority, struct error *err);
-
-#endif
+[[nodiscard]] int certificate_inspect(const char *node, const char *address, struct authority *authority, struct error *err);

@@ -51,7 +51,7 @@ static int node_look(const struct setup *setup, const struct config *config, str
 		*server = (struct installation){0};
 	}
 	return found->runs ? 0
-			   : installation_read(found->node, config->binary, is_given(setup, "config") ? config->config : NULL, NULL,
+			   : installation_read(found->node, config->binary, is_given(setup, "config") ? config->config : nullptr, nullptr,
 					       &found->installation, err);
 }
 
@@ -97,10 +97,10 @@ static char *error_log_of(const struct installation *server)
 	/* The server adds .err to a name without a dot. A file in the data directory would keep that from being empty for a copy. */
 	bool is_whole_path = str_starts(log, "/") && strchr(strrchr(log, '/'), '.');
 	if (!is_whole_path || str_empty(server->datadir))
-		return NULL;
+		return nullptr;
 	size_t length = strlen(server->datadir) - (server->datadir[strlen(server->datadir) - 1] == '/');
 	bool is_in_datadir = strncmp(log, server->datadir, length) == 0 && log[length] == '/';
-	return is_in_datadir ? NULL : str_dup(log);
+	return is_in_datadir ? nullptr : str_dup(log);
 }
 
 static int parameters_take(struct setup *setup, const struct config *config, const struct existing *existing, struct error *err)
@@ -124,21 +124,21 @@ static int parameters_take(struct setup *setup, const struct config *config, con
 /* Returns the dialect of a node's server, or NULL if none is installed that Systole knows. */
 static const struct dialect *dialect_on(const char *node, const struct config *config)
 {
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = nullptr;
 	struct server_version version;
 	struct error ignored;
 	if (remote_run(node, WORDS("server_version", config->binary), &output, &ignored))
-		return NULL;
-	return server_version_parse(output, &version) ? dialect_for(&version) : NULL;
+		return nullptr;
+	return server_version_parse(output, &version) ? dialect_for(&version) : nullptr;
 }
 
 /* Names the tables of an existing MySQL database that GTIDs do not go with. */
 static void conversions_advise(const struct config *config, const struct existing *existing)
 {
-	const struct dialect *dialect = has_data(existing) ? dialect_on(existing->node, config) : NULL;
+	const struct dialect *dialect = has_data(existing) ? dialect_on(existing->node, config) : nullptr;
 	if (!dialect || dialect->from.flavour != GTID_FLAVOUR_MYSQL)
 		return;
-	_cleanup_free_ char *statements = NULL, *why = text_fold("Convert these tables to InnoDB, because " WHY_INNODB ":");
+	_cleanup_free_ char *statements = nullptr, *why = text_fold("Convert these tables to InnoDB, because " WHY_INNODB ":");
 	struct error err;
 	if (remote_run(existing->node, WORDS("conversions_print", existing->installation.datadir), &statements, &err))
 		fprintf(stderr, "The tables' engines were not checked: %s\n", err.sentence);

@@ -22,7 +22,7 @@
 static int machines_run(const struct words *machines, size_t except, const char *const *call, struct error *err)
 {
 	for (size_t i = 0; i < machines->count; i++)
-		if (i != except && remote_is_allowed(machines->items[i]) && remote_run(machines->items[i], call, NULL, err))
+		if (i != except && remote_is_allowed(machines->items[i]) && remote_run(machines->items[i], call, nullptr, err))
 			return -1;
 	return 0;
 }
@@ -32,7 +32,7 @@ static int witness_machine_check(const char *witness, struct error *err)
 {
 	if (node_is_here(witness))
 		return error_set(err, OCF_ERR_ARGS, "%s is to be the witness: run this on a database node", witness);
-	return remote_is_allowed(witness) ? remote_run(witness, WORDS("systole_require", "0.4.0"), NULL, err) : 0;
+	return remote_is_allowed(witness) ? remote_run(witness, WORDS("systole_require", "0.4.0"), nullptr, err) : 0;
 }
 
 int machines_check(const struct setup *setup, bool bare, struct error *err)
@@ -42,7 +42,7 @@ int machines_check(const struct setup *setup, bool bare, struct error *err)
 	if (setup->witness && witness_machine_check(setup->witness, err))
 		return -1;
 	for (char **node = members.items; *node; node++)
-		if (!node_is_here(*node) && remote_is_allowed(*node) && remote_run(*node, WORDS("systole_require", "0.3.0"), NULL, err))
+		if (!node_is_here(*node) && remote_is_allowed(*node) && remote_run(*node, WORDS("systole_require", "0.3.0"), nullptr, err))
 			return -1;
 	return bare ? machines_run(&members, SIZE_MAX, WORDS("cluster_joinable", names), err) : 0;
 }
@@ -64,7 +64,7 @@ int running_servers_print(const struct setup *setup, bool *ret_found, struct err
 {
 	_cleanup_free_ char *command = setup_mask_command(setup);
 	for (char **node = setup->nodes.items; *node; node++) {
-		_cleanup_free_ char *schemas = NULL;
+		_cleanup_free_ char *schemas = nullptr;
 		if (remote_is_allowed(*node) && remote_run(*node, WORDS("schemas_served", command), &schemas, err))
 			return -1;
 		if (str_empty(schemas))
@@ -84,7 +84,7 @@ static const char *credentials_path(const struct setup *setup)
 
 int credentials_compare(const struct setup *setup, struct error *err)
 {
-	_cleanup_(secret_free) char *text = NULL;
+	_cleanup_(secret_free) char *text = nullptr;
 	const char *path = credentials_path(setup);
 	return file_read_secret(path, CREDENTIALS_MAX, &text, err)
 		   ? -1
@@ -94,7 +94,7 @@ int credentials_compare(const struct setup *setup, struct error *err)
 int root_logins_check(const struct setup *setup, const struct config *config, struct error *err)
 {
 	for (char **node = setup->nodes.items; *node && !setup_old_primary(setup); node++) {
-		_cleanup_free_ char *denial = NULL;
+		_cleanup_free_ char *denial = nullptr;
 		if (!remote_is_allowed(*node))
 			continue;
 		if (remote_run(*node, WORDS("root_denial_print", config->socket, config->datadir, credentials_path(setup)), &denial, err))
@@ -125,8 +125,8 @@ static int copies_ask(struct job *job, const struct setup *setup, const char *pa
 static int remotes_distribute(const struct setup *setup, struct error *err)
 {
 	static const char *const paths[] = {RCLONE_CONFIG, SITE_ENVIRONMENT};
-	for (size_t i = 0; i < ARRAY_LENGTH(paths); i++) {
-		_cleanup_(secret_free) char *text = NULL;
+	for (size_t i = 0; i < countof(paths); i++) {
+		_cleanup_(secret_free) char *text = nullptr;
 		if (file_read(paths[i], CREDENTIALS_MAX, &text, err))
 			return -1;
 		if (text && machines_run(&setup->nodes, SIZE_MAX, WORDS("file_provide", paths[i], text), err))
@@ -141,16 +141,16 @@ int credentials_distribute(const struct job_step *step)
 	const struct setup *setup = step->data;
 	const char *path = credentials_path(setup);
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
-	_cleanup_(secret_free) char *text = NULL, *filled = NULL, *first = secret_make(), *second = secret_make();
+	_cleanup_(secret_free) char *text = nullptr, *filled = nullptr, *first = secret_make(), *second = secret_make();
 	if (credentials_compare(step->data, &job->err) || file_read_secret(path, CREDENTIALS_MAX, &text, &job->err))
 		return -1;
 	/* A database that runs has its passwords, empty ones too. */
-	filled = job->database ? NULL : credentials_fill(text ? text : NO_CREDENTIALS, (char *[]){first, second}, 2);
+	filled = job->database ? nullptr : credentials_fill(text ? text : NO_CREDENTIALS, (char *[]){first, second}, 2);
 	if (credentials_parse(path, filled ? filled : OR_EMPTY(text), &parsed, &job->err))
 		return -1;
 	if (!parsed.replication.user)
 		return job_fail(job, "credentials %s: the section [replication] is missing", path);
-	if (filled && remote_run(local_node_name(), WORDS("file_put", path, filled), NULL, &job->err))
+	if (filled && remote_run(local_node_name(), WORDS("file_put", path, filled), nullptr, &job->err))
 		return -1;
 	if (!job->request->ssh)
 		return filled ? copies_ask(job, step->data, path) : 0;
@@ -166,7 +166,7 @@ int pcs_prepare(const struct job_step *step)
 	_cleanup_(secret_free) char *password = secret_make();
 	for (char **node = members.items; *node; node++) {
 		job_progress("Now on %s.", *node);
-		if (remote_run(*node, WORDS("pcsd_prepare", password), NULL, err))
+		if (remote_run(*node, WORDS("pcsd_prepare", password), nullptr, err))
 			return -1;
 	}
 	return hosts_authorize(&members, password, err);
@@ -186,7 +186,7 @@ int units_prepare(const struct job_step *step)
 {
 	const struct setup *setup = step->data;
 	const char *word = words_find(&setup->parameters, "datadir="), *datadir = word ? strchr(word, '=') + 1 : "/var/lib/mysql";
-	_cleanup_free_ char *units = NULL;
+	_cleanup_free_ char *units = nullptr;
 	struct error err = {0};
 	if (machines_run(&setup->nodes, SIZE_MAX, WORDS("mount_require", datadir), &err))
 		job_say("Pacemaker may not wait for the disk of %s: %s", datadir, err.sentence);
@@ -203,14 +203,14 @@ int units_prepare(const struct job_step *step)
 static int apparmor_rules_load(const struct job_step *step)
 {
 	const struct config *config = step->data;
-	return remote_run(step->node, WORDS("apparmor_rules_load", config->binary), NULL, &step->job->err);
+	return remote_run(step->node, WORDS("apparmor_rules_load", config->binary), nullptr, &step->job->err);
 }
 
 int apparmor_steps_add(struct job *job, const struct words *machines, struct config *config)
 {
 	for (size_t i = 0; i < machines->count; i++) {
 		const char *node = machines->items[i];
-		_cleanup_free_ char *remedy = NULL;
+		_cleanup_free_ char *remedy = nullptr;
 		if (remote_is_allowed(node) && remote_run(node, WORDS("apparmor_remedy", config->binary), &remedy, &job->err))
 			return -1;
 		if (!str_empty(remedy))

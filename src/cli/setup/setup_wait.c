@@ -15,7 +15,7 @@ static char *reports_text(const char *id)
 	struct strbuf text = {0};
 	(void)overview_gather(id, &overview, &(struct error){0});
 	for (size_t i = 0; i < overview.count; i++) {
-		_cleanup_(notes_clear) struct notes notes = notes_collect(&overview.databases[i], NULL);
+		_cleanup_(notes_clear) struct notes notes = notes_collect(&overview.databases[i], nullptr);
 		for (size_t n = 0; str_equal(overview.databases[i].name, id) && n < notes.count; n++)
 			strbuf_addf(&text, ". %s: %s", notes.items[n].nodes, notes.items[n].text);
 	}
@@ -29,7 +29,7 @@ static char *resource_wait(struct job *job, const char *id, const char *roles, c
 	_cleanup_free_ char *last = str_printf("//failure[starts-with(@op_key, '%s_')][@exitcode < %d][last()]", id, OCF_DEGRADED);
 	for (struct wait wait = {.limit_ms = START_MS}; wait_more(&wait);) {
 		_cleanup_(overview_clear) struct overview status = {0};
-		_cleanup_free_ char *xml = NULL;
+		_cleanup_free_ char *xml = nullptr;
 		const struct program crm_mon = {
 		    .argv = WORDS("crm_mon", "-1", "--output-as=xml"), .limit_ms = WAIT_ANSWER_MS, .ret_output = &xml, .unlogged = true};
 		if (program_run(&crm_mon, &job->err) || overview_read(xml, &status, &job->err))
@@ -46,7 +46,7 @@ static char *resource_wait(struct job *job, const char *id, const char *roles, c
 		job_fail(job, "%s %s%.420s", id, missing, why);
 		job_progress("Waiting for %s%s", id, why);
 	}
-	return NULL;
+	return nullptr;
 }
 
 int first_start_wait(const struct job_step *step)
@@ -59,7 +59,7 @@ int first_start_wait(const struct job_step *step)
 			return -1;
 	}
 	_cleanup_free_ char *primary = resource_wait(step->job, "db", "Promoted Master", "has no primary"),
-			    *holder = primary && setup->ip ? resource_wait(step->job, "vip", "Started", "does not start") : NULL;
+			    *holder = primary && setup->ip ? resource_wait(step->job, "vip", "Started", "does not start") : nullptr;
 	if (!primary || (setup->ip && !holder))
 		return -1;
 	return job_say("Done: %s is the primary%s%s. `systole` shows the replicas; run `systole check --ssh`.", primary,

@@ -1,10 +1,7 @@
 /* setup_wait.h - the last step of `systole setup --apply`. */
-#ifndef SYSTOLE_CLI_SETUP_SETUP_WAIT_H
-#define SYSTOLE_CLI_SETUP_SETUP_WAIT_H
+#pragma once
 
 #include "cli/job/job.h"
 
 /* Waits until the fencing devices, a primary and the virtual IP run, and says so. The step's data is a struct setup. */
 int first_start_wait(const struct job_step *step);
-
-#endif

@@ -26,7 +26,7 @@ static struct settings settings_of(const struct site_options *site, const struct
 	settings_add_options(&settings, installation->arguments);
 	settings_add_options(&settings, site->config->additional_parameters ? site->config->additional_parameters : "");
 	settings_add_options(&settings, persists ? installation->persisted : "");
-	for (size_t i = 0; i < ARRAY_LENGTH(locations); i++) {
+	for (size_t i = 0; i < countof(locations); i++) {
 		_cleanup_free_ char *value = installation_option(&files, locations[i].name),
 				    *option = str_printf("--%s=%s", locations[i].name, value ? value : locations[i].fallback);
 		settings_remove(&settings, locations[i].name);
@@ -62,7 +62,7 @@ static int copy_check(const char *node, const struct setting *setting, struct er
 		       str_in_list("log_slow_query_file keyring_file_data server_audit_file_path mysqlx_socket", setting->name);
 	_cleanup_free_ char *path =
 	    str_ndup(setting->value, created ? (size_t)(strrchr(setting->value, '/') - setting->value) + 1 : strcspn(setting->value, ":"));
-	return remote_run(node, WORDS("files_require", path), NULL, err) ? error_wrap(err, "%s cannot be copied", setting->name) : 0;
+	return remote_run(node, WORDS("files_require", path), nullptr, err) ? error_wrap(err, "%s cannot be copied", setting->name) : 0;
 }
 
 int site_options_compare(struct site_options *site, const char *node, struct error *err)
@@ -95,7 +95,7 @@ static char *lines_missing(const struct site_options *site, const char *node, st
 	_cleanup_(settings_clear) struct settings own = {0};
 	struct strbuf lines = {0};
 	if (node_read(site, node, &own, err))
-		return NULL;
+		return nullptr;
 	_cleanup_(differences_clear) struct differences found = settings_compare(&site->settings, &own);
 	for (size_t i = 0; i < found.count; i++)
 		if (found.items[i].source && !setting_is_secret(found.items[i].source->name))
@@ -108,7 +108,7 @@ static int options_copy(const struct job_step *step)
 {
 	const struct site_options *site = step->data;
 	struct error *err = &step->job->err;
-	_cleanup_free_ char *lines = lines_missing(site, step->node, err), *file = NULL, *left = NULL;
+	_cleanup_free_ char *lines = lines_missing(site, step->node, err), *file = nullptr, *left = nullptr;
 	if (!lines || remote_run(step->node, WORDS("options_append", site->config->config, site->source, lines), &file, err) ||
 	    !(left = lines_missing(site, step->node, err)))
 		return -1;
@@ -125,7 +125,7 @@ void site_options_add(struct job *job, struct site_options *site)
 
 void site_options_clear(struct site_options *site)
 {
-	str_set(&site->source, NULL);
+	str_set(&site->source, nullptr);
 	settings_clear(&site->settings);
 	words_clear(&site->lacking);
 }

@@ -36,7 +36,7 @@ static void preparation_clear(struct preparation *work)
 /* Reads this node's credentials file, and adds the section [site] with a random password if it lacks that. */
 static int credentials_extend(struct job *job, struct preparation *work)
 {
-	_cleanup_(secret_free) char *text = NULL, *password = secret_make();
+	_cleanup_(secret_free) char *text = nullptr, *password = secret_make();
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
 	const char *path = work->config.credentials;
 	if (!path)
@@ -58,7 +58,7 @@ static int account_create(const struct job_step *step)
 	struct job *job = step->job;
 	if (remote_run_each(&work->nodes, WORDS("file_put", work->config.credentials, work->credentials), &job->err))
 		return -1;
-	return remote_run(step->node, WORDS("systole_call", "accounts", "--yes", "--database", job->database->name), NULL, &job->err);
+	return remote_run(step->node, WORDS("systole_call", "accounts", "--yes", "--database", job->database->name), nullptr, &job->err);
 }
 
 /* Grants the ticket, and adds its constraint only when the CIB shows that: a primary without its ticket is demoted at once. */
@@ -69,7 +69,7 @@ static int ticket_introduce(const struct job_step *step)
 	if (ticket_set(local_node_name(), ticket, true, &job->err))
 		return -1;
 	_cleanup_free_ char *granted =
-	    job_refresh(job) ? overview_find(&job->overview, "string(//ticket_state[@id='%s'][@granted='true']/@id)", ticket) : NULL;
+	    job_refresh(job) ? overview_find(&job->overview, "string(//ticket_state[@id='%s'][@granted='true']/@id)", ticket) : nullptr;
 	return granted ? ticket_constraint_add(job) : job_fail(job, "the ticket %s was granted, but the CIB does not show it", ticket);
 }
 
@@ -113,7 +113,7 @@ int active_prepare(struct job *job)
 	job_add(job, account_create, &work, database_primary(job->database)->name, "Create the account of the section [site]");
 	site_address_add(job, &work.address);
 	if (!job->database->site.ticket)
-		job_add(job, ticket_introduce, NULL, NULL, "Grant the ticket, and then make the primary depend on it");
-	job_add(job, parameters_store, &work, NULL, "Set other_site=%s", job->request->other_address);
+		job_add(job, ticket_introduce, nullptr, nullptr, "Grant the ticket, and then make the primary depend on it");
+	job_add(job, parameters_store, &work, nullptr, "Set other_site=%s", job->request->other_address);
 	return job_run(job);
 }

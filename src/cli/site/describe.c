@@ -25,7 +25,7 @@ static const struct {
 	    KEY(following),  KEY(unsettled), KEY(position), KEY(identity), KEY(flavour),     KEY(series),	KEY(nodes),
 	    KEY(server_ids), KEY(reads),     KEY(port),	    KEY(tls),	   KEY(credentials), KEY(certificates), KEY(binary),
 	    KEY(config),     KEY(datadir),   KEY(single),   KEY(forgotten), KEY(epoch),   KEY(writing)};
-_Static_assert(ARRAY_LENGTH(keys) == sizeof(struct site_description) / sizeof(char *), "every member has a key");
+static_assert(countof(keys) == sizeof(struct site_description) / sizeof(char *), "every member has a key");
 
 static char **member(struct site_description *description, size_t key)
 {
@@ -34,8 +34,8 @@ static char **member(struct site_description *description, size_t key)
 
 void site_description_clear(struct site_description *description)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++)
-		str_set(member(description, i), NULL);
+	for (size_t i = 0; i < countof(keys); i++)
+		str_set(member(description, i), nullptr);
 }
 
 int site_config_load(const struct database *database, struct config *ret, struct error *err)
@@ -59,10 +59,10 @@ static char *why_not_switchable(const struct job *job)
 				"string(//rsc_ticket[@ticket='%s'][@loss-policy='fence' or @loss-policy='freeze' or "
 				"(@rsc='%s' and not(@loss-policy='demote'))]/@id)",
 				database->site.ticket, OR_EMPTY(database->clone))
-		: NULL;
+		: nullptr;
 	if (other_policy)
 		return str_printf("the constraint %s needs loss-policy=demote", other_policy);
-	return !job->overview.quorum ? str_dup("it has no quorum") : !database->managed ? str_dup("it is in maintenance mode") : NULL;
+	return !job->overview.quorum ? str_dup("it has no quorum") : !database->managed ? str_dup("it is in maintenance mode") : nullptr;
 }
 
 char *why_site_may_write(const struct job *job)
@@ -78,7 +78,7 @@ char *why_site_may_write(const struct job *job)
 		return str_dup(job->overview.quorum ? "its ticket is granted" : "it has no quorum");
 	if (primary || pending)
 		return primary ? str_printf("%s is still the primary", primary->name) : str_printf("Pacemaker is running a %s", pending);
-	return NULL;
+	return nullptr;
 }
 
 /* Returns why the site may hold an acknowledged transaction that its position lacks, now or later. The caller frees. */
@@ -91,10 +91,10 @@ static char *why_not_settled(const struct job *job)
 		return writing;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (node_follows_site(node) && node->published.position)
-			return NULL;
+			return nullptr;
 	if (!last || !last->online || last->published.role != ROLE_REPLICA || !last->published.position || last->published.data != TRI_YES)
 		return last ? str_printf("its last primary, %s, does not answer", last->name) : str_dup("no node there replicates");
-	return NULL;
+	return nullptr;
 }
 
 static uint64_t epoch_highest(const struct database *database)
@@ -156,25 +156,26 @@ char *site_describe(const struct job *job)
 	_cleanup_(site_description_clear) struct site_description site = {
 	    .other_site = str_dup(database->site.address),
 	    .ticket = str_dup(database->site.ticket),
-	    .granted = str_dup(database->site.granted ? "yes" : NULL),
+	    .granted = str_dup(database->site.granted ? "yes" : nullptr),
 	    .obstacle = why_not_switchable(job),
 	    .holder = lock_holder(),
-	    .primary = str_dup(primary ? primary->name : NULL),
-	    .standby = str_dup(database_is_standby(database) ? "yes" : NULL),
-	    .following = str_dup(database_is_standby(database) && !unhealthy ? "yes" : NULL),
-	    .single = str_dup(database->instances == 1 ? "yes" : NULL),
+	    .primary = str_dup(primary ? primary->name : nullptr),
+	    .standby = str_dup(database_is_standby(database) ? "yes" : nullptr),
+	    .following = str_dup(database_is_standby(database) && !unhealthy ? "yes" : nullptr),
+	    .single = str_dup(database->instances == 1 ? "yes" : nullptr),
 	    .unsettled = why_not_settled(job),
 	    .writing = why_site_may_write(job),
-	    .forgotten = str_dup(ticket_is_forgotten(job) ? "yes" : NULL),
+	    .forgotten = str_dup(ticket_is_forgotten(job) ? "yes" : nullptr),
 	    .epoch = str_printf("%llu", (unsigned long long)epoch_highest(database)),
 	    .position = gtid_set_format(position),
-	    .identity = database_identity(database) ? str_printf(IDENTITY_FORMAT, (unsigned long long)database_identity(database)) : NULL,
-	    .flavour = str_dup(database_flavour(database) ? flavour_id(database_flavour(database)) : NULL),
+	    .identity =
+		database_identity(database) ? str_printf(IDENTITY_FORMAT, (unsigned long long)database_identity(database)) : nullptr,
+	    .flavour = str_dup(database_flavour(database) ? flavour_id(database_flavour(database)) : nullptr),
 	    .reads = reads_address_find(job)};
 	struct strbuf text = {0};
 	nodes_describe(job, &site);
 	parameters_describe(database, &site);
-	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
+	for (size_t i = 0; i < countof(keys); i++) {
 		char *value = *member(&site, i);
 		if (value)
 			str_plain(value, ' ');
@@ -187,7 +188,7 @@ char *site_describe(const struct job *job)
 struct site_description site_description_parse(const char *text)
 {
 	struct site_description description = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
+	for (size_t i = 0; i < countof(keys); i++) {
 		char *value = *member(&description, i) = line_value(text, keys[i].name);
 		if (value)
 			str_plain(value, '?');
@@ -203,9 +204,9 @@ struct site_description own_description(const struct job *job)
 
 int site_description_fetch(struct job *job, const char *host, struct site_description *description)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	const char *database = job->request->database;
-	if (remote_run(host, WORDS("site_describe", database ? "--database" : NULL, database), &text, &job->err))
+	if (remote_run(host, WORDS("site_describe", database ? "--database" : nullptr, database), &text, &job->err))
 		return -1;
 	_cleanup_free_ char *complete = line_value(text, "complete");
 	if (!complete)
@@ -218,7 +219,7 @@ int site_description_fetch(struct job *job, const char *host, struct site_descri
 int other_site_run(struct job *job, const char *host, const char *const *arguments)
 {
 	_cleanup_(words_clear) struct words call = {0};
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = nullptr;
 	const struct request *request = job->request;
 	words_add(&call, "systole_call");
 	for (; *arguments; arguments++)

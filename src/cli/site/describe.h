@@ -1,6 +1,5 @@
 /* describe.h - what one site tells the other about itself: `systole site --describe` prints it as lines of key=value, over ssh. */
-#ifndef SYSTOLE_CLI_SITE_DESCRIBE_H
-#define SYSTOLE_CLI_SITE_DESCRIBE_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -35,9 +34,7 @@ struct site_description site_description_parse(const char *text);
 /* Replaces *description by that of the site which the host is in. */
 int site_description_fetch(struct job *job, const char *host, struct site_description *description);
 /* Loads the resource's parameters, with the credentials file that its instances use by default. */
-int site_config_load(const struct database *database, struct config *ret, struct error *err);
+[[nodiscard]] int site_config_load(const struct database *database, struct config *ret, struct error *err);
 void site_description_clear(struct site_description *description);
 /* Runs `systole` with these arguments on a host of the other site, for the same database and with the same way to log in. */
 int other_site_run(struct job *job, const char *host, const char *const *arguments);
-
-#endif

@@ -42,7 +42,7 @@ int site_address_parse(struct job *job, const char *option, const char *typed, s
 		job_fail(job, "%s takes one IP address, such as 10.1.0.51 or 10.1.0.51/24, or the name of a load balancer", option);
 		return job_misused(job);
 	}
-	*ret = (struct site_address){.host = str_dup(host), .prefix = str_dup(slash ? slash + 1 : NULL), .missing = numeric};
+	*ret = (struct site_address){.host = str_dup(host), .prefix = str_dup(slash ? slash + 1 : nullptr), .missing = numeric};
 	return 0;
 }
 
@@ -71,7 +71,7 @@ int site_address_choose(struct job *job, struct site_address *ret)
 		return job_fail(job,
 				"an earlier run has created the address %s. Name that one, or first: pcs resource delete %s-site-address",
 				taken, job->database->name);
-	return ret->missing ? remote_run(local_node_name(), WORDS("address_unused", ret->host), NULL, &job->err) : 0;
+	return ret->missing ? remote_run(local_node_name(), WORDS("address_unused", ret->host), nullptr, &job->err) : 0;
 }
 
 /* Creates the address with its constraints in one change, as the guide has them for an address for reads. */
@@ -105,7 +105,7 @@ static int address_create(const struct job_step *step)
 void site_address_add(struct job *job, struct site_address *address)
 {
 	if (address->missing)
-		job_add(job, address_create, address, NULL, "Create the address for reads %s", address->host);
+		job_add(job, address_create, address, nullptr, "Create the address for reads %s", address->host);
 }
 
 char *site_address_format(const char *host, uint64_t port)
@@ -134,7 +134,7 @@ int site_nodes_check(struct job *job, struct words *ret)
 		if (!node->online || node->standby)
 			return job_fail(job, "%s is %s, and all nodes must take part. Start it, or remove it", node->name,
 					node->online ? "in standby" : "offline");
-		if (remote_run(node->name, WORDS("systole_require", "0.4.0"), NULL, &job->err))
+		if (remote_run(node->name, WORDS("systole_require", "0.4.0"), nullptr, &job->err))
 			return -1;
 		if (!node_is_witness(node) && !(node->why_not_allowed && node->stopped))
 			words_add_one(ret, node->name);

@@ -1,6 +1,5 @@
 /* link.h - what each of two sites needs to be linked to the other: an address for reads, the ticket's constraint, and parameters. */
-#ifndef SYSTOLE_CLI_SITE_LINK_H
-#define SYSTOLE_CLI_SITE_LINK_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -29,5 +28,3 @@ char *ticket_name(const struct database *database);
 int ticket_constraint_add(struct job *job);
 /* Refuses while a node is offline, or has a Systole without this command. Gives the names of the nodes that have a server. */
 int site_nodes_check(struct job *job, struct words *ret);
-
-#endif

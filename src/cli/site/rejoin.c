@@ -57,7 +57,7 @@ static void errant_print(const struct job *job)
 
 static char *why_not_compared(const struct job *job, const struct node_view *node)
 {
-	return node_needs_data(node) ? NULL : why_not_following(job, node);
+	return node_needs_data(node) ? nullptr : why_not_following(job, node);
 }
 
 static int node_rejoin(const struct job_step *step)
@@ -79,7 +79,7 @@ static int node_rejoin(const struct job_step *step)
 		return 0;
 	/* Or a later monitor would rebuild the node unasked. */
 	struct error cause = job->err;
-	(void)node_attribute_put(job, step->node, "fill", NULL, LIFETIME_REBOOT);
+	(void)node_attribute_put(job, step->node, "fill", nullptr, LIFETIME_REBOOT);
 	job->err = cause;
 	return -1;
 }
@@ -94,7 +94,7 @@ int site_rejoin(struct job *job)
 	uint64_t compared_ms = 0; /* where one node has diverged, the others may not know yet that they have */
 	job_leaves(job, "Each node has its data, or has saved its errant transactions. " JOB_AGAIN);
 	if (job->database->site.granted)
-		job_add(job, ticket_revoke, NULL, NULL, "Revoke the ticket: writes end at this site");
+		job_add(job, ticket_revoke, nullptr, nullptr, "Revoke the ticket: writes end at this site");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
 		if (node_is_witness(node))
 			continue;

@@ -19,7 +19,7 @@ static int site_revoke(struct job *job)
 				job->database->clone ? job->database->clone : job->database->name);
 	if (!site->granted)
 		return 0;
-	job_add(job, ticket_revoke, NULL, NULL, "Revoke the ticket %s: writes end at this site", site->ticket);
+	job_add(job, ticket_revoke, nullptr, nullptr, "Revoke the ticket %s: writes end at this site", site->ticket);
 	return job_run(job);
 }
 
@@ -27,7 +27,7 @@ int site_command(struct job *job)
 {
 	const struct request *request = job->request;
 	if (request->describe_site) {
-		_cleanup_free_ char *text = job_begin(job, 0) ? NULL : site_describe(job);
+		_cleanup_free_ char *text = job_begin(job, 0) ? nullptr : site_describe(job);
 		return text && fputs(text, stdout) >= 0 ? 0 : -1;
 	}
 	if (request->revoke)

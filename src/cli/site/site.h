@@ -1,6 +1,5 @@
 /* site.h - the actions of `systole site`. Each has a file of its own. */
-#ifndef SYSTOLE_CLI_SITE_SITE_H
-#define SYSTOLE_CLI_SITE_SITE_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -15,5 +14,3 @@ int site_take_back(struct job *job);
 /* Raises this node's promise, as a step of site_take_back(). Refuses at an active site. */
 int site_promise(struct job *job);
 int site_rejoin(struct job *job);
-
-#endif

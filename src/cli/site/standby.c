@@ -182,7 +182,7 @@ static int prepare_run(struct job *job, const struct standby *standby, const cha
 
 static int active_prepare_there(const struct job_step *step)
 {
-	return prepare_run(step->job, step->data, NULL);
+	return prepare_run(step->job, step->data, nullptr);
 }
 
 static int active_certify(const struct job_step *step)
@@ -195,7 +195,7 @@ static int servers_stop(const struct job_step *step)
 	const struct standby *standby = step->data;
 	struct job *job = step->job;
 	_cleanup_(words_clear) struct words constraints = {0};
-	rule_ban(standby->stop_id, job->database->clone, "", "", "defined", NULL, &constraints);
+	rule_ban(standby->stop_id, job->database->clone, "", "", "defined", nullptr, &constraints);
 	rule_ban(standby->first_id, job->database->clone, "", "", "ne", standby->nodes.items[0], &constraints);
 	if (constraints_add(job, &constraints))
 		return -1;
@@ -213,7 +213,7 @@ static int secrets_copy(const struct job_step *step)
 	const struct standby *standby = step->data;
 	struct error *err = &step->job->err;
 	const char *path = standby->config.credentials, *directory = certificates_directory(&standby->config);
-	_cleanup_(secret_free) char *text = NULL;
+	_cleanup_(secret_free) char *text = nullptr;
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
 	_cleanup_free_ char *ca = str_printf("%s/" CERTIFICATE_CA, directory), *key = str_printf("%s/" CERTIFICATE_CA_KEY, directory);
 	if (remote_run(standby->host, WORDS("file_print", standby->active.credentials), &text, err) ||
@@ -253,7 +253,7 @@ static int database_forget(const struct job_step *step)
 		if (node_empty(&(struct job_step){.job = job, .node = *node}))
 			return -1;
 	for (size_t i = 0; i < job->database->count; i++)
-		if (remote_run(job->database->nodes[i].name, WORDS("resource_forget", job->database->name), NULL, &job->err))
+		if (remote_run(job->database->nodes[i].name, WORDS("resource_forget", job->database->name), nullptr, &job->err))
 			return -1;
 	return properties_delete(job);
 }
@@ -261,14 +261,15 @@ static int database_forget(const struct job_step *step)
 static int first_provision(const struct job_step *step)
 {
 	const struct standby *standby = step->data;
-	return constraints_delete(step->job, standby->stop_id, NULL) ? -1
-								     : job_wait(step->job, step->node, why_not_following, COPY_BEGINS_MS);
+	return constraints_delete(step->job, standby->stop_id, nullptr)
+		   ? -1
+		   : job_wait(step->job, step->node, why_not_following, COPY_BEGINS_MS);
 }
 
 static int others_provision(const struct job_step *step)
 {
 	const struct standby *standby = step->data;
-	if (constraints_delete(step->job, standby->first_id, NULL))
+	if (constraints_delete(step->job, standby->first_id, nullptr))
 		return -1;
 	for (char **node = standby->nodes.items; *node; node++)
 		if (job_wait(step->job, *node, why_not_following, COPY_BEGINS_MS))
@@ -315,18 +316,20 @@ static int conversion_add(struct job *job, struct standby *standby)
 		"At the active site: create the account [site], the address for reads %s and the ticket. Writes do not pause",
 		standby->active_address.host);
 	if (standby->authority.secret)
-		job_add(job, active_certify, NULL, standby->host,
+		job_add(job, active_certify, nullptr, standby->host,
 			"At the active site: renew the certificates, so that they name that address");
 	job_leaves(job, "The active site works, and this site's servers may be down. " JOB_AGAIN);
-	job_add(job, servers_stop, standby, NULL, "Stop the servers of this site");
+	job_add(job, servers_stop, standby, nullptr, "Stop the servers of this site");
 	site_options_add(job, &standby->options);
 	site_address_add(job, &standby->address);
-	job_add(job, secrets_copy, standby, NULL, "Copy the active site's credentials file%s", standby->authority.secret ? " and CA" : "");
+	job_add(job, secrets_copy, standby, nullptr, "Copy the active site's credentials file%s",
+		standby->authority.secret ? " and CA" : "");
 	for (char **node = standby->nodes.items; standby->authority.secret && *node; node++)
 		certificate_add(job, *node, &standby->authority);
 	_cleanup_free_ char *parameters = words_joined(&standby->parameters);
-	job_add(job, link_store, standby, NULL, "Make the primary depend on the ticket, and set %s", parameters);
-	job_add(job, database_forget, standby, NULL, "Move this site's empty database to %s/" OWN_DAMAGED "/TIME", standby->config.datadir);
+	job_add(job, link_store, standby, nullptr, "Make the primary depend on the ticket, and set %s", parameters);
+	job_add(job, database_forget, standby, nullptr, "Move this site's empty database to %s/" OWN_DAMAGED "/TIME",
+		standby->config.datadir);
 	return 0;
 }
 
@@ -362,7 +365,7 @@ int standby_set_up(struct job *job)
 	if (!converted || location_exists(job, standby.first_id))
 		job_add(job, first_provision, &standby, standby.nodes.items[0], "Provision %s from the active site",
 			standby.nodes.items[0]);
-	job_add(job, others_provision, &standby, NULL, "Provision the other nodes, and wait until all replicate");
+	job_add(job, others_provision, &standby, nullptr, "Provision the other nodes, and wait until all replicate");
 	return job_run(job) ? -1
 			    : job_say("Done: this cluster is the standby of %s. `systole` shows its lag.", job->database->site.address);
 }

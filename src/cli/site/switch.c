@@ -60,7 +60,7 @@ static char *why_not_applied(const struct database *database, const char *positi
 					  str_empty(node->trouble) ? "" : ": ", OR_EMPTY(node->trouble));
 		count++;
 	}
-	return count >= site_nodes_needed(database) ? NULL : str_dup("too few servers of this site answer for an election");
+	return count >= site_nodes_needed(database) ? nullptr : str_dup("too few servers of this site answer for an election");
 }
 
 /* Looks at this site anew, and fails unless it has applied the other site's last known position. */
@@ -89,7 +89,7 @@ static int lag_wait(const struct job_step *step)
 static int other_revoke(const struct job_step *step)
 {
 	struct site_switch *work = step->data;
-	signals_set(SIGNALS_CANCEL, NULL);
+	signals_set(SIGNALS_CANCEL, nullptr);
 	work->paused = true;
 	work->paused_ms = clock_now_ms();
 	return ticket_move(work->host, work->other.ticket, false, &step->job->err);
@@ -108,7 +108,7 @@ static int settled_check(struct job *job, struct site_switch *work)
 static int drain_wait(const struct job_step *step)
 {
 	struct site_switch *work = step->data;
-	signals_set(SIGNALS_CANCEL, NULL);
+	signals_set(SIGNALS_CANCEL, nullptr);
 	work->paused = true;
 	/* A site that has only forgotten its ticket could take it again by itself. */
 	if (!work->paused_ms && ticket_move(work->host, work->other.ticket, false, &step->job->err))
@@ -123,13 +123,13 @@ static int own_grant(const struct job_step *step)
 {
 	struct site_switch *work = step->data;
 	struct job *job = step->job;
-	signals_set(SIGNALS_CANCEL, NULL);
+	signals_set(SIGNALS_CANCEL, nullptr);
 	work->paused = true;
 	if (!job->database->site.granted && (settled_check(job, work) || applied_check(job, work)))
 		return -1;
 	if (signals_cancelled())
 		return -1;
-	signals_set(SIGNALS_IGNORE, NULL); /* the election is the shortest way to a primary now */
+	signals_set(SIGNALS_IGNORE, nullptr); /* the election is the shortest way to a primary now */
 	work->granting = true;
 	if (ticket_grant_wait(job))
 		return -1;
@@ -173,7 +173,7 @@ static int own_withdraw(struct job *job, const struct site_switch *work)
 /* Gives the ticket back to the other site, and waits for its primary. No signal ends that. */
 static int other_restore(struct job *job, struct site_switch *work)
 {
-	signals_set(SIGNALS_IGNORE, NULL);
+	signals_set(SIGNALS_IGNORE, nullptr);
 	if (lock_take(job->request->command, false, &job->err))
 		return -1;
 	if (!job_refresh(job))
@@ -209,7 +209,7 @@ static int switch_call_off(struct job *job, struct site_switch *work)
 static void other_forget(struct job *job, const struct site_switch *work)
 {
 	struct error err;
-	signals_set(SIGNALS_IGNORE, NULL);
+	signals_set(SIGNALS_IGNORE, nullptr);
 	if (lock_take(job->request->command, false, &err) || !job_refresh(job) || job->database->site.granted)
 		return;
 	if (ticket_forget(work->host, work->other.ticket, &err))
@@ -257,7 +257,7 @@ int site_switch(struct job *job)
 		active_say(job);
 		return job_say("To switch to the other site, run this command there.");
 	}
-	_cleanup_free_ char *problem = equality_problem(job->database, NULL);
+	_cleanup_free_ char *problem = equality_problem(job->database, nullptr);
 	if (problem)
 		printf("%sIf you go on instead, a node that differs may become the primary.\n", problem);
 	work.granting = own.granted;
@@ -265,19 +265,20 @@ int site_switch(struct job *job)
 	work.other_had_forgotten = work.other.forgotten;
 	job_leaves(job, "The other site is active as before. " JOB_AGAIN);
 	if (work.other.primary && work.other.granted)
-		job_add(job, lag_wait, &work, NULL, "Wait until this site has nearly caught up");
+		job_add(job, lag_wait, &work, nullptr, "Wait until this site has nearly caught up");
 	job_leaves(job, NO_WRITES);
 	if (work.other.granted)
-		job_add(job, other_revoke, &work, NULL, "Revoke the ticket at the other site, on %s: writes pause", work.host);
+		job_add(job, other_revoke, &work, nullptr, "Revoke the ticket at the other site, on %s: writes pause", work.host);
 	if (!own.granted)
-		job_add(job, drain_wait, &work, NULL, "Wait up to %llu s until this site has applied all of the other site's transactions",
+		job_add(job, drain_wait, &work, nullptr,
+			"Wait up to %llu s until this site has applied all of the other site's transactions",
 			(unsigned long long)work.limit_ms / 1000);
-	job_add(job, own_grant, &work, NULL, "Grant the ticket at this site, and wait for a primary");
+	job_add(job, own_grant, &work, nullptr, "Grant the ticket at this site, and wait for a primary");
 	job_leaves(job, "This site is active, and the other site follows it by itself.");
 	if (work.other.single)
 		job_say("The other site will not follow this one, because " SINGLE_NO_STANDBY ". " SITE_RENEW ".");
 	else
-		job_add(job, follow_wait, &work, NULL, "Wait until the other site replicates from this one");
+		job_add(job, follow_wait, &work, nullptr, "Wait until the other site replicates from this one");
 	if (job_run(job) == 0)
 		return job_say("Done: nothing is lost%s.", work.other.single ? "" : ", and the other site is the standby");
 	if (work.paused && work.other_had_ticket)

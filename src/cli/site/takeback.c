@@ -59,9 +59,8 @@ static int other_close(const struct job_step *step)
 	return -1;
 }
 
-static char *why_not_closed(const struct job *job, const struct node_view *node)
+static char *why_not_closed(const struct job *job, const struct node_view *)
 {
-	(void)node;
 	return why_site_may_write(job);
 }
 
@@ -70,7 +69,7 @@ static int own_close(const struct job_step *step)
 	struct job *job = step->job;
 	if (ticket_move(local_node_name(), job->database->site.ticket, false, &job->err))
 		return -1;
-	return job_wait(job, NULL, why_not_closed, 2 * WAIT_SOON_MS);
+	return job_wait(job, nullptr, why_not_closed, 2 * WAIT_SOON_MS);
 }
 
 /* Returns the first node that runs a server and has not published a promise of that epoch, or NULL. */
@@ -79,7 +78,7 @@ static const struct node_view *node_without_promise(const struct database *datab
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (runs_server(node) && node->published.promised && node->published.promised < epoch)
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 /* Has every node promise the first epoch of a term after the other site's. The next election then counts from there. One node is not enough:
@@ -93,7 +92,7 @@ static int term_begin(const struct job_step *step)
 	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)term);
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (runs_server(node) &&
-		    remote_run(node->name, WORDS("systole_call", "site", "--promise", epoch, "--database", database->name), NULL,
+		    remote_run(node->name, WORDS("systole_call", "site", "--promise", epoch, "--database", database->name), nullptr,
 			       &job->err))
 			return -1;
 	for (struct wait wait = {.limit_ms = WAIT_SOON_MS, .every_ms = 200}; wait_more(&wait);) {
@@ -152,7 +151,7 @@ static int own_site_check(struct job *job, const struct gtid_set *own, const str
 	if (job_refuse(job, why_not_own_history(database, other)))
 		return -1;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
-		if (runs_server(node) && remote_run(node->name, WORDS("systole_require", FIRST_RELEASE), NULL, &job->err))
+		if (runs_server(node) && remote_run(node->name, WORDS("systole_require", FIRST_RELEASE), nullptr, &job->err))
 			return -1;
 	return 0;
 }
@@ -170,11 +169,12 @@ static void loss_print(const struct job *job, const struct take_back *work, cons
 static void activation_add(struct job *job, struct take_back *work)
 {
 	job_leaves(job, "Neither site may take writes now, and each has its data. " JOB_AGAIN);
-	job_add(job, other_close, work, NULL, "Revoke the ticket at the other site, on %s, and wait until it has no primary", work->host);
+	job_add(job, other_close, work, nullptr, "Revoke the ticket at the other site, on %s, and wait until it has no primary",
+		work->host);
 	if (job->database->site.granted || database_primary(job->database))
-		job_add(job, own_close, work, NULL, "Revoke the ticket at this site: writes pause");
-	job_add(job, term_begin, work, NULL, "Give this site's nodes a later epoch than the other site has");
-	job_add(job, own_grant, work, NULL, "Grant the ticket at this site, and wait for a primary");
+		job_add(job, own_close, work, nullptr, "Revoke the ticket at this site: writes pause");
+	job_add(job, term_begin, work, nullptr, "Give this site's nodes a later epoch than the other site has");
+	job_add(job, own_grant, work, nullptr, "Grant the ticket at this site, and wait for a primary");
 }
 
 int site_take_back(struct job *job)
@@ -204,7 +204,7 @@ int site_take_back(struct job *job)
 	if (work.other.single)
 		job_say("The other site will not follow this one, because " SINGLE_NO_STANDBY ". " SITE_RENEW ".");
 	else
-		job_add(job, other_rejoin, &work, NULL,
+		job_add(job, other_rejoin, &work, nullptr,
 			"Have the other site save its own transactions, and rebuild its nodes from this one");
 	return job_run(job) ? -1 : job_say("Done: this site is active%s.", work.other.single ? "" : ", and the other site is its standby");
 }

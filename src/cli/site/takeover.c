@@ -62,7 +62,7 @@ static int server_survey(struct job *job, const char *host, struct survey *surve
 static int other_site_survey(struct job *job, struct survey *survey)
 {
 	_cleanup_(words_clear) struct words hosts = other_nodes(job);
-	if (server_survey(job, NULL, survey))
+	if (server_survey(job, nullptr, survey))
 		return -1;
 	for (size_t i = 0; i < hosts.count; i++)
 		if (server_survey(job, hosts.items[i], survey))
@@ -77,7 +77,7 @@ static int other_site_survey(struct job *job, struct survey *survey)
 static int candidate_require(struct job *job)
 {
 	const struct database *database = job->database;
-	_cleanup_free_ char *why = NULL;
+	_cleanup_free_ char *why = nullptr;
 	if (other_site_is_later(database) && !database_is_standby(database))
 		return job_fail(job, "the other site has been promoted, and this site has nothing of that yet: systole site --rejoin");
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
@@ -138,6 +138,6 @@ int site_take_over(struct job *job)
 		return -1;
 	loss_print(job, &survey);
 	job_leaves(job, "If the ticket is granted, Pacemaker promotes a node as soon as it can. " JOB_AGAIN);
-	job_add(job, ticket_take, NULL, NULL, "Grant the ticket at this site, and wait for a primary");
+	job_add(job, ticket_take, nullptr, nullptr, "Grant the ticket at this site, and wait for a primary");
 	return job_run(job) ? -1 : active_say(job);
 }

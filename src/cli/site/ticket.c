@@ -14,10 +14,9 @@
 
 #define PROMOTION_MS 120000
 
-static char *why_not_revoked(const struct job *job, const struct node_view *node)
+static char *why_not_revoked(const struct job *job, const struct node_view *)
 {
-	(void)node;
-	return job->database->site.granted ? str_dup("the ticket is still granted") : NULL;
+	return job->database->site.granted ? str_dup("the ticket is still granted") : nullptr;
 }
 
 int ticket_revoke(const struct job_step *step)
@@ -25,15 +24,14 @@ int ticket_revoke(const struct job_step *step)
 	struct job *job = step->job;
 	return ticket_set(local_node_name(), job->database->site.ticket, false, &job->err)
 		   ? -1
-		   : job_wait(job, NULL, why_not_revoked, WAIT_ANSWER_MS);
+		   : job_wait(job, nullptr, why_not_revoked, WAIT_ANSWER_MS);
 }
 
-static char *why_not_promoted(const struct job *job, const struct node_view *node)
+static char *why_not_promoted(const struct job *job, const struct node_view *)
 {
-	(void)node;
 	if (database_primary(job->database))
-		return NULL;
-	_cleanup_(notes_clear) struct notes notes = notes_collect(job->database, NULL);
+		return nullptr;
+	_cleanup_(notes_clear) struct notes notes = notes_collect(job->database, nullptr);
 	return notes.count ? str_printf("no node is promoted. %s: %s", notes.items[0].nodes, notes.items[0].text)
 			   : str_dup("no node is promoted");
 }
@@ -41,9 +39,9 @@ static char *why_not_promoted(const struct job *job, const struct node_view *nod
 int ticket_grant_wait(struct job *job)
 {
 	if (ticket_move(local_node_name(), job->database->site.ticket, true, &job->err) ||
-	    job_wait(job, NULL, why_not_promoted, PROMOTION_MS))
+	    job_wait(job, nullptr, why_not_promoted, PROMOTION_MS))
 		return -1;
-	(void)job_wait(job, NULL, why_not_reachable, WAIT_ANSWER_MS); /* active_say() names one that does not come */
+	(void)job_wait(job, nullptr, why_not_reachable, WAIT_ANSWER_MS); /* active_say() names one that does not come */
 	return 0;
 }
 
@@ -109,11 +107,10 @@ int active_say(const struct job *job)
 	return 0;
 }
 
-char *why_not_following(const struct job *job, const struct node_view *node)
+char *why_not_following(const struct job *, const struct node_view *node)
 {
-	(void)job;
 	if (node_follows_site(node) && node->published.worker != TRI_YES)
-		return NULL;
+		return nullptr;
 	if (node->failure || (node->published.worker != TRI_YES && !str_empty(node->trouble)))
 		return agent_text_shorten(node->failure ? node->failure : node->trouble, node->name);
 	return node->published.worker == TRI_YES || node->stopped ? node_state(node)

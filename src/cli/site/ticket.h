@@ -1,6 +1,5 @@
 /* ticket.h - the steps that the actions of `systole site` share. */
-#ifndef SYSTOLE_CLI_SITE_TICKET_H
-#define SYSTOLE_CLI_SITE_TICKET_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "cli/job/wait.h"
@@ -24,5 +23,3 @@ int sites_check(struct job *job, const char *host, const struct site_description
 int active_say(const struct job *job);
 /* Returns NULL if the node replicates from the other site, else what is awaited. */
 job_why_not why_not_following;
-
-#endif

@@ -33,7 +33,7 @@ char *text_fold(const char *text)
 char *text_split_command(const char *text)
 {
 	static const char begins[] = ": systole ";
-	const char *last = NULL;
+	const char *last = nullptr;
 	for (const char *at = text; (at = strstr(at, begins)); at++)
 		last = at;
 	if (!last || strpbrk(last + 1, ",:;") || strstr(last, ". "))

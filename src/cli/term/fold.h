@@ -1,6 +1,5 @@
 /* fold.h - wraps messages for a terminal. Pure. */
-#ifndef SYSTOLE_CLI_TERM_FOLD_H
-#define SYSTOLE_CLI_TERM_FOLD_H
+#pragma once
 
 #define SCREEN_WIDTH 80
 
@@ -10,5 +9,3 @@ char *text_fold(const char *text);
 /* Returns a copy of a message in which a final ": systole ..." has its command on an indented line of its own. A command with a comma,
  * colon, semicolon or ". " counts as prose, and stays in place. The caller frees. */
 char *text_split_command(const char *text);
-
-#endif

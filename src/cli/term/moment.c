@@ -51,7 +51,7 @@ static bool ago_parse(const char *at, uint64_t now_s, uint64_t *ret_s)
 	_cleanup_free_ char *unit = str_ndup(at, strspn(at, LETTERS));
 	if (!*unit || !word_skip(&at, unit) || !word_skip(&at, "ago") || *at)
 		return false;
-	for (size_t i = 0; i < ARRAY_LENGTH(units); i++)
+	for (size_t i = 0; i < countof(units); i++)
 		if (str_in_list(units[i].names, unit) && count < now_s / units[i].seconds) {
 			*ret_s = now_s - count * units[i].seconds;
 			return true;
@@ -71,14 +71,14 @@ static const char *formats_try(const char *at, const char *const *formats, struc
 			return rest;
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 static bool local_time_parse(const char *at, struct local_time *ret)
 {
-	static const char *const dates[] = {"%Y-%m-%d", "%Y/%m/%d", "%d.%m.%Y", NULL};
-	static const char *const times[] = {"%I:%M:%S %p", "%I:%M %p", "%H:%M:%S", "%H:%M", NULL};
-	static const char *const stamps[] = {"%Y%m%dT%H%M%S", NULL};
+	static const char *const dates[] = {"%Y-%m-%d", "%Y/%m/%d", "%d.%m.%Y", nullptr};
+	static const char *const times[] = {"%I:%M:%S %p", "%I:%M %p", "%H:%M:%S", "%H:%M", nullptr};
+	static const char *const stamps[] = {"%Y%m%dT%H%M%S", nullptr};
 	struct local_time local = {.tm = {.tm_year = 70}};
 	const char *rest = formats_try(at, stamps, &local.tm);
 	if (!rest) {
@@ -178,7 +178,7 @@ static char *zone_find(const char *zone)
 	if (offset_parse(zone, &offset_s))
 		return str_printf("UTC%c%ld:%02ld", offset_s < 0 ? '+' : '-', labs(offset_s) / HOUR_S, labs(offset_s) / 60 % 60);
 	bool plain = strchr(zone, '/') && !zone[strspn(zone, LETTERS "0123456789/_+-")];
-	return plain && zone[strlen(zone) - 1] != '/' && access(path, R_OK) == 0 ? str_printf(":%s", path) : NULL;
+	return plain && zone[strlen(zone) - 1] != '/' && access(path, R_OK) == 0 ? str_printf(":%s", path) : nullptr;
 }
 
 static void zone_use(const char *zone)

@@ -48,21 +48,21 @@ static void *progress_show(void *data)
 			fputs("\rwaits for the data\033[K", stderr);
 	}
 	fputs("\r\033[K", stderr);
-	return NULL;
+	return nullptr;
 }
 
 void progress_begin(struct progress *progress, const struct context *ctx, uint64_t all)
 {
 	*progress = (struct progress){.ctx = ctx, .count_path = backup_count_path(ctx), .all = all};
 	progress->runs = isatty(STDERR_FILENO) && sem_init(&progress->end, 0, 0) == 0 &&
-			 pthread_create(&progress->thread, NULL, progress_show, progress) == 0;
+			 pthread_create(&progress->thread, nullptr, progress_show, progress) == 0;
 }
 
 void progress_end(struct progress *progress)
 {
 	if (progress->runs) {
 		sem_post(&progress->end);
-		pthread_join(progress->thread, NULL);
+		pthread_join(progress->thread, nullptr);
 	}
 	free(progress->count_path);
 }

@@ -1,10 +1,8 @@
 /* progress.h - shows the progress of a long step, on a terminal only. */
-#ifndef SYSTOLE_CLI_TERM_PROGRESS_H
-#define SYSTOLE_CLI_TERM_PROGRESS_H
+#pragma once
 
 #include <pthread.h>
 #include <semaphore.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "run/node/context.h"
@@ -27,5 +25,3 @@ void progress_end(struct progress *progress);
 void progress_count(const char *unit, uint64_t done, uint64_t all);
 /* Replaces a terminal's progress line with a title, a bar and the time left. A NULL title erases the line. */
 void progress_bar(const char *title, unsigned int permille);
-
-#endif

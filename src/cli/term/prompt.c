@@ -12,13 +12,13 @@
 
 char *line_read(void)
 {
-	char *line = NULL;
+	char *line = nullptr;
 	size_t room = 0;
 	fflush(stdout);
 	if (isatty(STDIN_FILENO) && poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, ANSWER_MINUTES * 60000) == 0)
 		fprintf(stderr, "\nNo answer within %d minutes.\n", ANSWER_MINUTES);
 	else if (getline(&line, &room, stdin) < 0)
-		str_set(&line, NULL);
+		str_set(&line, nullptr);
 	else
 		line[strcspn(line, "\r\n")] = '\0';
 	return line;

@@ -1,8 +1,5 @@
 /* prompt.h - sentences and questions for the person at the terminal. */
-#ifndef SYSTOLE_CLI_TERM_PROMPT_H
-#define SYSTOLE_CLI_TERM_PROMPT_H
-
-#include <stdbool.h>
+#pragma once
 
 /* Prints a message on standard output, wrapped to the screen's width. */
 void line_print(const char *text);
@@ -12,5 +9,3 @@ void line_print(const char *text);
 char *line_read(void);
 /* Asks the user to type yes, and returns whether they did. Without a terminal it says how to confirm, and returns false. */
 bool prompt_confirm(void);
-
-#endif

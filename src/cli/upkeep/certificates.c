@@ -69,7 +69,7 @@ static char *why_not_loaded(const struct job *job, const struct node_view *node)
 {
 	const struct authority *authority = job->step->data;
 	if (node->stopped || node->certified_until == authority->inspected_until_s)
-		return NULL;
+		return nullptr;
 	return str_dup(node->trouble_id == REASON_CERTIFICATE ? node->trouble : "its server has yet to load the certificate");
 }
 
@@ -107,7 +107,7 @@ static int names_add_step(struct job *job, const struct authority *authority, st
 		return job_fail(job, "--names takes DNS names or IP addresses without a port, separated by blanks or commas");
 	if (authority_is_foreign(authority))
 		return job_fail(job, "the certificates are of your own CA, so that has to add the names");
-	job_add(job, names_store, NULL, NULL, "Store the names in the parameter certificate_names%s%s",
+	job_add(job, names_store, nullptr, nullptr, "Store the names in the parameter certificate_names%s%s",
 		config->certificate_names ? ", in place of: " : "", OR_EMPTY(config->certificate_names));
 	str_set(&config->certificate_names, job->request->names);
 	return 0;
@@ -119,7 +119,7 @@ static int other_site_check(struct job *job, const struct words *parameters)
 	_cleanup_(words_clear) struct words env = parameters_over(job->database->parameters, parameters);
 	struct database verifying = *job->database;
 	verifying.parameters = env.items;
-	_cleanup_(site_answer_clear) struct site_answer answer = other_site_ask(&verifying, NULL, WAIT_ANSWER_MS);
+	_cleanup_(site_answer_clear) struct site_answer answer = other_site_ask(&verifying, nullptr, WAIT_ANSWER_MS);
 	if (answer.position)
 		return 0;
 	return job_fail(job, "the active site cannot be verified: %.300s. Run this there first", answer.err.sentence);

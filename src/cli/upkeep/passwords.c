@@ -38,8 +38,8 @@ static void renewal_clear(struct renewal *renewal)
 /* Reads into renewal->text any new passwords that an interrupted run left on the node, as they may be in use. Fails if nodes differ. */
 static int leftover_read(struct job *job, struct renewal *renewal, const char *node)
 {
-	_cleanup_(secret_free) char *begun = NULL;
-	if (remote_run(node, WORDS("systole_require", "0.3.0"), NULL, &job->err) ||
+	_cleanup_(secret_free) char *begun = nullptr;
+	if (remote_run(node, WORDS("systole_require", "0.3.0"), nullptr, &job->err) ||
 	    remote_run(node, WORDS("file_print", renewal->next), &begun, &job->err))
 		return -1;
 	if (*begun && renewal->text && !str_equal(begun, renewal->text))
@@ -53,7 +53,7 @@ static int leftover_read(struct job *job, struct renewal *renewal, const char *n
 static int policy_check(struct job *job, const struct credentials *credentials, const char *leftover)
 {
 	_cleanup_(settings_clear) struct settings variables = {0};
-	struct sql *sql = job_context(job, true) ? NULL : server_open(&job->ctx, database_primary(job->database));
+	struct sql *sql = job_context(job, true) ? nullptr : server_open(&job->ctx, database_primary(job->database));
 	int rc = sql ? variables_read(&job->ctx, sql, &variables, &job->err) : 0;
 	sql_close(sql);
 	_cleanup_free_ char *refusal = why_not_accept_passwords(&variables, credentials);
@@ -68,7 +68,7 @@ static int policy_check(struct job *job, const struct credentials *credentials, 
  * missing or invalid file, and what policy_check() refuses. */
 static int text_make(struct job *job, struct renewal *renewal)
 {
-	_cleanup_(secret_free) char *old = NULL, *administration = secret_make(), *replication = secret_make();
+	_cleanup_(secret_free) char *old = nullptr, *administration = secret_make(), *replication = secret_make();
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
 	if (!renewal->text && file_read_secret(renewal->path, TEXT_MAX, &old, &job->err))
 		return -1;
@@ -78,7 +78,7 @@ static int text_make(struct job *job, struct renewal *renewal)
 		return job_fail(job, "%s is missing or invalid on this node: systole check", renewal->path);
 	if (credentials_parse(renewal->next, renewal->text, &parsed, &job->err) || credentials_certain(&parsed, &job->err))
 		return -1;
-	return policy_check(job, &parsed, old ? NULL : renewal->next);
+	return policy_check(job, &parsed, old ? nullptr : renewal->next);
 }
 
 static int next_file_put(const struct job_step *step)
@@ -89,7 +89,7 @@ static int next_file_put(const struct job_step *step)
 
 static int accounts_change(const struct job_step *step)
 {
-	return remote_run(step->node, WORDS("systole_call", "accounts", "--yes", "--database", step->job->database->name), NULL,
+	return remote_run(step->node, WORDS("systole_call", "accounts", "--yes", "--database", step->job->database->name), nullptr,
 			  &step->job->err);
 }
 
@@ -103,7 +103,7 @@ static char *why_not_changed(const struct job *job, const struct node_view *node
 	    credentials_parse(renewal->next, renewal->text, &ctx.credentials, &err))
 		return str_dup(err.sentence);
 	struct sql *sql = server_open(&ctx, node);
-	char *why = sql ? NULL : str_dup("its server does not have the new passwords yet");
+	char *why = sql ? nullptr : str_dup("its server does not have the new passwords yet");
 	sql_close(sql);
 	return why;
 }
@@ -118,11 +118,11 @@ static int files_replace(const struct job_step *step)
 	for (char **name = renewal->nodes.items; *name; name++) {
 		const struct node_view *node = database_node(job->database, *name);
 		_cleanup_free_ char *later =
-		    node && (node->delayed || (node->stopped && !node->why_not_allowed)) ? why_not_changed(job, node) : NULL;
+		    node && (node->delayed || (node->stopped && !node->why_not_allowed)) ? why_not_changed(job, node) : nullptr;
 		if (later)
 			words_add_one(&renewal->absent, *name);
 		else if ((!(node && node->stopped) && job_wait(job, *name, why_not_changed, WAIT_SOON_MS)) ||
-			 remote_run(*name, WORDS("file_put", renewal->path, renewal->text), NULL, &job->err))
+			 remote_run(*name, WORDS("file_put", renewal->path, renewal->text), nullptr, &job->err))
 			return -1;
 	}
 	return renewal->absent.count ? 0 : remote_run_each(&renewal->nodes, WORDS("rm", "-f", renewal->next), &job->err);
@@ -168,9 +168,9 @@ int passwords_command(struct job *job)
 			"cannot, and may elect a second primary if they start. Make sure that they never do: " MAJORITY_LOST ".",
 			lost);
 	job_leaves(job, "The nodes try both the old and the new passwords, so the cluster works. " JOB_AGAIN);
-	job_add(job, next_file_put, &renewal, NULL, "Give the nodes the new passwords, beside the old ones");
-	job_add(job, accounts_change, NULL, database_primary(job->database)->name, "Change the passwords on the primary");
-	job_add(job, files_replace, &renewal, NULL, "Replace %s on %zu of %zu nodes", renewal.path, renewal.nodes.count,
+	job_add(job, next_file_put, &renewal, nullptr, "Give the nodes the new passwords, beside the old ones");
+	job_add(job, accounts_change, nullptr, database_primary(job->database)->name, "Change the passwords on the primary");
+	job_add(job, files_replace, &renewal, nullptr, "Replace %s on %zu of %zu nodes", renewal.path, renewal.nodes.count,
 		renewal.nodes.count + renewal.absent.count);
 	if (job_run(job))
 		return -1;

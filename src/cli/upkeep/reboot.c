@@ -18,13 +18,13 @@ static char *why_not_rebootable(const struct job *job, const struct node_view *n
 {
 	enum tri may;
 	_cleanup_free_ char *answer = node_stop_verdict(&job->overview, job->database, node, &may);
-	return may == TRI_YES ? NULL : str_printf("may it reboot? %s", answer);
+	return may == TRI_YES ? nullptr : str_printf("may it reboot? %s", answer);
 }
 
 static int node_reboot(const struct job_step *step)
 {
 	struct job *job = step->job;
-	_cleanup_free_ char *boot = NULL;
+	_cleanup_free_ char *boot = nullptr;
 	if (remote_run_long(step->node, WORDS("user_command_wait"), &job->err) ||
 	    (node_is_here(step->node) ? node_vacate(step) : stopped_node_confirm(step, why_not_rebootable)) ||
 	    remote_run(step->node, WORDS("reboot_schedule"), &boot, &job->err))
@@ -33,7 +33,7 @@ static int node_reboot(const struct job_step *step)
 		return 0;
 	boot[strcspn(boot, "\n")] = '\0';
 	for (struct wait wait = {BOOT_MS, LOGIN_EVERY_MS, .since_ms = clock_now_ms()}; wait_more(&wait);)
-		if (remote_run(step->node, WORDS("reboot_finish", boot), NULL, &job->err) == 0)
+		if (remote_run(step->node, WORDS("reboot_finish", boot), nullptr, &job->err) == 0)
 			return job_wait(job, step->node, why_not_online, BOOT_MS);
 	return error_wrap(&job->err, "the machine is not back after %d minutes", BOOT_MS / 60000);
 }
@@ -42,7 +42,7 @@ void reboot_add(struct job *job, const char *node)
 {
 	job_leaves(job, "%s may be rebooting, and its server stays down. When the node is back in the cluster, run the same command again.",
 		   node);
-	job_add(job, node_reboot, NULL, node, "Reboot %s, and wait until it is back in the cluster", node);
+	job_add(job, node_reboot, nullptr, node, "Reboot %s, and wait until it is back in the cluster", node);
 }
 
 void own_reboot_add(struct job *job, const char *node)
@@ -50,5 +50,5 @@ void own_reboot_add(struct job *job, const char *node)
 	if (program_call(WORDS("systemctl", "is-enabled", "--quiet", "pacemaker"), &job->err))
 		job_say("%s does not start the cluster at boot. After its reboot, run there: systemctl start pacemaker", node);
 	job_leaves(job, "Only this node's reboot is left: systole restart %s --reboot", node);
-	job_add(job, node_reboot, NULL, node, "Reboot %s, this node, which ends the command", node);
+	job_add(job, node_reboot, nullptr, node, "Reboot %s, this node, which ends the command", node);
 }

@@ -1,6 +1,5 @@
 /* reboot.h - the steps of `systole restart --reboot`. */
-#ifndef SYSTOLE_CLI_UPKEEP_REBOOT_H
-#define SYSTOLE_CLI_UPKEEP_REBOOT_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -8,5 +7,3 @@
 void reboot_add(struct job *job, const char *node);
 /* Adds the last step, which has this node reboot when the command has ended. Pacemaker stops its server. */
 void own_reboot_add(struct job *job, const char *node);
-
-#endif

@@ -27,7 +27,7 @@ static void errant_print(const struct database *database, const struct node_view
 			     : database->adopting ? env_get(database->parameters, "OCF_RESKEY_old_primary")
 						  : "at the other site";
 	_cleanup_(notes_clear) struct notes notes = notes_collect(database, node);
-	_cleanup_free_ char *errant = node->published.position && position ? gtid_set_missing(node->published.position, position) : NULL;
+	_cleanup_free_ char *errant = node->published.position && position ? gtid_set_missing(node->published.position, position) : nullptr;
 	if (!errant)
 		job_say("Whether %s has errant transactions, which the primary %s lacks, is not known now.", node->name, source);
 	else if (!*errant)
@@ -41,13 +41,12 @@ static void errant_print(const struct database *database, const struct node_view
 	job_say("Errant transactions are first saved there, as binary logs in /var/lib/systole/%s/set-aside-TIME.", database->name);
 }
 
-static char *why_not_rebuilt(const struct job *job, const struct node_view *node)
+static char *why_not_rebuilt(const struct job *, const struct node_view *node)
 {
-	(void)job;
 	enum node_state state = node->state;
 	bool replicates = state == NODE_FOLLOWS_OLD_PRIMARY || state == NODE_FOLLOWS_SITE || state_is_healthy_replica(state);
 	if (replicates && node->published.worker != TRI_YES && !node_needs_data(node))
-		return NULL;
+		return nullptr;
 	return node->published.worker == TRI_YES || str_empty(node->trouble) ? node_state(node)
 									     : agent_text_shorten(node->trouble, node->name);
 }
@@ -63,7 +62,7 @@ static int rebuild_request(const struct job_step *step)
 		return 0;
 	job->failure = "Not rebuilt";
 	if (!asked)
-		(void)node_attribute_put(job, step->node, "fill", NULL, LIFETIME_REBOOT);
+		(void)node_attribute_put(job, step->node, "fill", nullptr, LIFETIME_REBOOT);
 	return -1;
 }
 
@@ -83,8 +82,8 @@ static int forced_rebuild_add(struct job *job, const struct node_view *node)
 {
 	bool adopts = job->database->adopting && !job_source(job);
 	if (job_refuse(job, why_not_emptied(job, node)) || job_require(job, adopts ? 0 : JOB_NEEDS_SOURCE) || job_context(job, true) ||
-	    remote_run(node->name, WORDS("systole_require", "0.3.0"), NULL, &job->err) ||
-	    remote_run(node->name, WORDS("copy_fits", job->ctx.config.datadir), NULL, &job->err))
+	    remote_run(node->name, WORDS("systole_require", "0.3.0"), nullptr, &job->err) ||
+	    remote_run(node->name, WORDS("copy_fits", job->ctx.config.datadir), nullptr, &job->err))
 		return -1;
 	job->ctx.deadline_ms = clock_now_ms() + WAIT_ACTION_MS;
 	const struct follower *old = &job->ctx.config.old_primary;
@@ -93,8 +92,8 @@ static int forced_rebuild_add(struct job *job, const struct node_view *node)
 		return -1;
 	job_say("%s gets a copy of %s. " SAVED, node->name, job->database->name);
 	server_stop_add(job, node->name);
-	job_add(job, data_save, NULL, node->name, "Save the data of %s, and empty its data directory", node->name);
-	server_start_add(job, node->name, NULL);
+	job_add(job, data_save, nullptr, node->name, "Save the data of %s, and empty its data directory", node->name);
+	server_start_add(job, node->name, nullptr);
 	return 0;
 }
 
@@ -113,6 +112,6 @@ int rebuild_command(struct job *job)
 	else
 		errant_print(job->database, node);
 	job_leaves(job, "The rebuild continues by itself, and `systole` shows it.");
-	job_add(job, rebuild_request, NULL, name, "Replace the data of %s by a copy, and wait until it is in sync", name);
+	job_add(job, rebuild_request, nullptr, name, "Replace the data of %s by a copy, and wait until it is in sync", name);
 	return job_run(job) ? -1 : job_say("%s is in sync.", name);
 }

@@ -65,18 +65,19 @@ static int node_check(struct job *job, const struct node_view *node)
 	_cleanup_free_ char *state = node_state(node);
 	if (!node->online || node->standby)
 		return job_fail(job, "%s: %s", node->name, state);
-	if ((request->run || request->reboot) && remote_run(node->name, WORDS(request->reboot ? "reboot_check" : "true"), NULL, &job->err))
+	if ((request->run || request->reboot) &&
+	    remote_run(node->name, WORDS(request->reboot ? "reboot_check" : "true"), nullptr, &job->err))
 		return -1;
 	/* The command of --run may be about to change the options, or the server. */
 	if (request->run || !remote_is_allowed(node->name) || node_is_witness(node))
 		return 0;
-	return remote_run(node->name, WORDS("options_check", job->database->name, OR_EMPTY(request->set)), NULL, &job->err);
+	return remote_run(node->name, WORDS("options_check", job->database->name, OR_EMPTY(request->set)), nullptr, &job->err);
 }
 
 /* Advises how a cluster of one node gets what the request asks for. Returns -1. */
 static int outage_advise(struct job *job, const struct words *parameters)
 {
-	_cleanup_free_ char *set = parameters->count ? command_shown(&(struct command_line){.words = *parameters}) : NULL;
+	_cleanup_free_ char *set = parameters->count ? command_shown(&(struct command_line){.words = *parameters}) : nullptr;
 	if (set)
 		job_advise(job, "Or, with an outage:\n    pcs resource update %s %s", job->database->name, set);
 	else if (job->request->reboot || job->request->run)
@@ -115,7 +116,7 @@ static int restart_check(struct job *job, const struct restart *restart)
 {
 	const struct database *database = job->database;
 	const struct node_view *primary = database_primary(database),
-			       *first = restart->order.count ? database_node(database, restart->order.items[0]) : NULL;
+			       *first = restart->order.count ? database_node(database, restart->order.items[0]) : nullptr;
 	if (!first)
 		return job_fail(job, "the database runs on no node called %s", OR_EMPTY(job->request->node));
 	if (database->restarting_node && !str_equal(database->restarting_node, first->name))
@@ -127,7 +128,7 @@ static int restart_check(struct job *job, const struct restart *restart)
 		if (node_check(job, database_node(database, restart->order.items[i])))
 			return -1;
 	/* Until a first node that is not in sync is back, the others may be needed. */
-	size_t judged = node_turn(job, first, NULL) == TURN_UNFINISHED ? 1 : restart->order.count;
+	size_t judged = node_turn(job, first, nullptr) == TURN_UNFINISHED ? 1 : restart->order.count;
 	for (size_t i = 0; i < judged; i++) {
 		const struct node_view *node = database_node(database, restart->order.items[i]);
 		if (node == primary)
@@ -173,7 +174,8 @@ static void node_steps_add(struct job *job, struct restart *restart, const char 
 {
 	const struct request *request = job->request;
 	bool reboots_last = request->reboot && node_is_here(node);
-	if (reboots_last && !request->run && !request->set && node_turn(job, database_node(job->database, node), NULL) != TURN_UNFINISHED)
+	if (reboots_last && !request->run && !request->set &&
+	    node_turn(job, database_node(job->database, node), nullptr) != TURN_UNFINISHED)
 		return;
 	server_stop_add(job, node);
 	if (request->run) {
@@ -181,14 +183,14 @@ static void node_steps_add(struct job *job, struct restart *restart, const char 
 			   "The server of %s stays down. An interruption does not end your command there, whose output is in "
 			   "/run/systole-restart.log. " JOB_AGAIN,
 			   node);
-		job_add(job, user_command_run, NULL, node, "Run your command on %s", node);
+		job_add(job, user_command_run, nullptr, node, "Run your command on %s", node);
 	}
 	if (request->reboot && !reboots_last)
 		reboot_add(job, node);
 	server_start_add(job, node, &restart->parameters);
 	job_leaves(job, "All servers run. " JOB_AGAIN);
 	if (request->run && database_flavour(job->database) == GTID_FLAVOUR_MARIADB && !node_is_witness(database_node(job->database, node)))
-		job_add(job, tables_upgrade, NULL, node, "Run mariadb-upgrade on %s", node);
+		job_add(job, tables_upgrade, nullptr, node, "Run mariadb-upgrade on %s", node);
 }
 
 int restart_add(struct job *job, struct restart *restart)
@@ -196,26 +198,26 @@ int restart_add(struct job *job, struct restart *restart)
 	const char *primary = restart->primary;
 	if (!primary && database_primary(job->database))
 		primary = database_primary(job->database)->name;
-	const struct node_view *best = restart->primary ? NULL : switchover_target(job);
+	const struct node_view *best = restart->primary ? nullptr : switchover_target(job);
 	for (enum turn turn = 0; turn < TURN_NEVER; turn++)
 		for (size_t i = 0; i < job->database->count; i++)
 			if (node_turn(job, &job->database->nodes[i], primary) == turn) {
 				words_add_one(&restart->order, job->database->nodes[i].name);
 				best = turn == TURN_UNFINISHED && !restart->has_sequel
-					   ? NULL
+					   ? nullptr
 					   : best; /* that node may be the best when it is back */
 			}
 	if (!restart->primary && restart_check(job, restart))
 		return -1;
 	if (primary)
-		restart->successor = str_dup(best ? best->name : restart->has_sequel ? restart->order.items[0] : NULL);
+		restart->successor = str_dup(best ? best->name : restart->has_sequel ? restart->order.items[0] : nullptr);
 	for (size_t i = 0; i < restart->order.count; i++) {
 		if (str_equal(restart->order.items[i], primary))
 			switchover_add(job, primary, restart->successor);
 		node_steps_add(job, restart, restart->order.items[i]);
 	}
 	if (restart->parameters.count)
-		job_add(job, parameters_store, &restart->parameters, NULL, "Store the parameters in the resource");
+		job_add(job, parameters_store, &restart->parameters, nullptr, "Store the parameters in the resource");
 	return 0;
 }
 
@@ -260,7 +262,7 @@ static bool restart_is_pending(struct job *job)
 			return true;
 	if (job_context(job, false))
 		return false;
-	_cleanup_free_ char *then = note_get(&job->ctx, NOTE_LINES), *now = then ? origins_lines(&job->ctx.config) : NULL;
+	_cleanup_free_ char *then = note_get(&job->ctx, NOTE_LINES), *now = then ? origins_lines(&job->ctx.config) : nullptr;
 	return !str_equal(then, now);
 }
 
@@ -269,12 +271,12 @@ static int parameters_reload(const struct job_step *step)
 {
 	struct job *job = step->job;
 	const struct node_view *node = job_source(job);
-	_cleanup_free_ char *was_well = node && str_empty(node->trouble) ? str_dup(node->name) : NULL;
+	_cleanup_free_ char *was_well = node && str_empty(node->trouble) ? str_dup(node->name) : nullptr;
 	if (parameters_store(step))
 		return -1;
 	reload_wait(job);
 	clock_pause_ms(MONITORS_MS);
-	node = job_refresh(job) ? database_node(job->database, was_well) : NULL;
+	node = job_refresh(job) ? database_node(job->database, was_well) : nullptr;
 	job->failure = "The parameters are set, but not all is well";
 	return node && node_is_troubled(node) ? job_fail(job, "%s: %s", node->name, node->trouble) : 0;
 }
@@ -285,7 +287,7 @@ static int election_unblock(struct job *job)
 	const char *node = job->database->restarting_node;
 	if (!node || !str_equal(node, job->request->node) || job->request->run || job->request->reboot)
 		return job_require(job, JOB_NEEDS_SOURCE);
-	server_start_add(job, node, NULL);
+	server_start_add(job, node, nullptr);
 	return job_run(job) ? -1 : job_say("Done. When all nodes are back, run the interrupted command again.");
 }
 
@@ -302,7 +304,7 @@ int restart_command(struct job *job)
 	/* A script may count on --set to load what it has just edited or installed. */
 	if (reload_suffices(job, &restart.parameters) && (isatty(STDOUT_FILENO) || !restart_is_pending(job))) {
 		job_leaves(job, "The parameters are set on all nodes or on none. " JOB_AGAIN);
-		job_add(job, parameters_reload, &restart.parameters, NULL, "Set %s, which needs no restart", request->set);
+		job_add(job, parameters_reload, &restart.parameters, nullptr, "Set %s, which needs no restart", request->set);
 		return job_run(job) ? -1 : job_say("Done: no server was restarted.");
 	}
 	if (request->reboot && job->overview.count > 1)
@@ -312,9 +314,9 @@ int restart_command(struct job *job)
 		return -1;
 	const char *here = local_node_name();
 	const struct node_view *own = database_node(job->database, here);
-	bool reboots_here = request->reboot && own && node_turn(job, own, NULL) != TURN_NEVER;
+	bool reboots_here = request->reboot && own && node_turn(job, own, nullptr) != TURN_NEVER;
 	if (reboots_here && !request->node && str_equal(restart.successor, here))
-		switchover_add(job, here, NULL);
+		switchover_add(job, here, nullptr);
 	if (reboots_here)
 		own_reboot_add(job, here);
 	if (request->run)

@@ -1,7 +1,6 @@
 /* restart.h - restarts servers, one at a time. All that an interrupted restart leaves is in the CIB: a constraint that keeps one replica down,
  * and parameters of single nodes. */
-#ifndef SYSTOLE_CLI_UPKEEP_RESTART_H
-#define SYSTOLE_CLI_UPKEEP_RESTART_H
+#pragma once
 
 #include "cli/job/job.h"
 
@@ -18,5 +17,3 @@ int restart_command(struct job *job);
 /* Adds a rolling restart's steps, and sets its order and successor. Unless restart->primary is set, refuses one that could not end. */
 int restart_add(struct job *job, struct restart *restart);
 void restart_clear(struct restart *restart);
-
-#endif

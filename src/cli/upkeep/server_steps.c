@@ -21,7 +21,7 @@ int stopped_node_confirm(const struct job_step *step, job_why_not *why_not)
 	struct job *job = step->job;
 	if (job_wait(job, step->node, why_not, WAIT_ANSWER_MS) == 0)
 		return 0;
-	job->failure = server_unban(job) ? NULL : "Stopped, and the server starts again";
+	job->failure = server_unban(job) ? nullptr : "Stopped, and the server starts again";
 	return -1;
 }
 
@@ -41,7 +41,7 @@ static const char *instance_noun(const struct job *job, const char *name)
 void server_stop_add(struct job *job, const char *node)
 {
 	job_leaves(job, "The server of %s may stay down. " JOB_AGAIN, node);
-	job_add(job, server_stop, NULL, node, "Stop the %s %s", instance_noun(job, node), node);
+	job_add(job, server_stop, nullptr, node, "Stop the %s %s", instance_noun(job, node), node);
 	job_leaves(job, "The server of %s stays down. " JOB_AGAIN, node);
 }
 
@@ -49,7 +49,7 @@ static char *why_not_idle(const struct job *job, const struct node_view *node)
 {
 	_cleanup_free_ char *runs =
 	    overview_find(&job->overview, "string(//node_state[@uname='%s']//nvpair[@name='systole-user-command']/@value)", node->name);
-	return runs ? str_dup("the command of an earlier --run is still running. If it is not, add --ssh") : NULL;
+	return runs ? str_dup("the command of an earlier --run is still running. If it is not, add --ssh") : nullptr;
 }
 
 /* Waits for the command of --run, lifts the node's ban, and waits until it is in sync. Its parameters, step->data unless NULL, are set
@@ -79,6 +79,6 @@ void server_start_add(struct job *job, const char *node, struct words *parameter
 
 int node_empty(const struct job_step *step)
 {
-	return remote_run(step->node, WORDS("systole_call", "restore", "--empty", "--yes", "--database", step->job->database->name), NULL,
-			  &step->job->err);
+	return remote_run(step->node, WORDS("systole_call", "restore", "--empty", "--yes", "--database", step->job->database->name),
+			  nullptr, &step->job->err);
 }

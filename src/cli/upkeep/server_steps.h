@@ -1,6 +1,5 @@
 /* server_steps.h - the steps that take one node's server down and bring it back while writes go on. */
-#ifndef SYSTOLE_CLI_UPKEEP_SERVER_STEPS_H
-#define SYSTOLE_CLI_UPKEEP_SERVER_STEPS_H
+#pragma once
 
 #include "cli/job/job.h"
 #include "cli/job/wait.h"
@@ -15,5 +14,3 @@ int stopped_node_confirm(const struct job_step *step, job_why_not *why_not);
 void server_stop_add(struct job *job, const char *node);
 /* Adds the step that starts the server again and waits until it is in sync. Parameters, unless NULL, replace those of that node. */
 void server_start_add(struct job *job, const char *node, struct words *parameters);
-
-#endif

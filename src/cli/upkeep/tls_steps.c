@@ -12,9 +12,9 @@ int plain_replication_check(struct job *job)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (job_context(job, true))
 		return -1;
-	struct sql *sql = job->ctx.config.tls ? server_open(&job->ctx, job_source(job)) : NULL;
+	struct sql *sql = job->ctx.config.tls ? server_open(&job->ctx, job_source(job)) : nullptr;
 	if (sql)
-		(void)context_query(&job->ctx, sql, STATEMENT_OWN_ACCOUNT, &rows, &job->ctx.last, NULL);
+		(void)context_query(&job->ctx, sql, STATEMENT_OWN_ACCOUNT, &rows, &job->ctx.last, nullptr);
 	sql_close(sql);
 	if (!rows.rows || !strstr(OR_EMPTY(rows.values[0]), " REQUIRE SSL"))
 		return 0;

@@ -86,7 +86,7 @@ static const enum reason reasons[] = {
     [SIGHTING_NOT_REPLICATING] = REASON_NOT_CONNECTED,
     [SIGHTING_WRITABLE_REPLICA] = REASON_VARIABLE_CHANGED,
 };
-_Static_assert(ARRAY_LENGTH(reasons) == SIGHTING_WRITABLE_REPLICA + 1, "every sighting has an id");
+static_assert(countof(reasons) == SIGHTING_WRITABLE_REPLICA + 1, "every sighting has an id");
 
 /* Tells whether a trouble is one that a server which works cannot have. */
 static bool is_refuted_by_work(enum reason trouble)
@@ -116,8 +116,8 @@ void evidence_weigh(struct database *database)
 	for (struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		/* No monitor runs on a node that is kept out, so its last message is from before that. */
 		if (node->stopped && node_is_kept_out(node)) {
-			str_set(&node->trouble, NULL);
-			str_set(&node->unfit, NULL);
+			str_set(&node->trouble, nullptr);
+			str_set(&node->unfit, nullptr);
 			node->trouble_id = node->unfit_id = REASON_NONE;
 		}
 		if (!node_has_server(node))
@@ -126,7 +126,7 @@ void evidence_weigh(struct database *database)
 		trouble_correct(node);
 		/* Only a monitor would withdraw its message about a stall. */
 		if (!node_is_monitored(node) && node->published.role == ROLE_PRIMARY && node->sighting != SIGHTING_NONE)
-			str_set(&node->stall, node->sighting == SIGHTING_WRITES_STUCK ? node->trouble : NULL);
+			str_set(&node->stall, node->sighting == SIGHTING_WRITES_STUCK ? node->trouble : nullptr);
 	}
 }
 
@@ -152,7 +152,7 @@ char *evidence_text(const struct database *database)
 		answered += !node_is_unknown(node);
 	}
 	if (!count)
-		return NULL;
+		return nullptr;
 	if (!answered)
 		return str_printf("No monitor runs on %s.", names.text);
 	return str_printf("No monitor runs on %s, so systole has asked %s just now.", names.text,

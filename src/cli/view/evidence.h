@@ -4,8 +4,7 @@
  *   1. A fault that a server shows now counts, whatever the word says. This also covers a monitor or a Pacemaker that is frozen.
  *   2. Where Pacemaker runs no monitor, only the server's answer vouches for a node. Without an answer, its state is unknown.
  *   3. Where a monitor runs, its word stands if the server could not be asked, and its message is preferred, because it knows more. */
-#ifndef SYSTOLE_CLI_VIEW_EVIDENCE_H
-#define SYSTOLE_CLI_VIEW_EVIDENCE_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -15,5 +14,3 @@ void evidence_weigh(struct database *database);
 const char *evidence_name(const struct node_view *node);
 /* Returns the sentences that say where no monitor runs, and what the states rest on instead. NULL: all run. The caller frees. */
 char *evidence_text(const struct database *database);
-
-#endif

@@ -1,8 +1,5 @@
 /* finding.h - one problem that `systole check` reports. */
-#ifndef SYSTOLE_CLI_VIEW_FINDING_H
-#define SYSTOLE_CLI_VIEW_FINDING_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "core/facts/reason.h"
 
@@ -18,5 +15,3 @@ struct finding {
 };
 #define FINDING_FENCING_DEVICE "fencing device"
 #define FINDING_COLOCATION "colocation of the address"
-
-#endif

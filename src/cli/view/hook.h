@@ -1,6 +1,5 @@
 /* hook.h - how the nodes' calls of on_role_change stand, by what they publish. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_HOOK_H
-#define SYSTOLE_CLI_VIEW_HOOK_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -14,5 +13,3 @@ char *why_not_announced(const struct database *database, const struct node_view 
 char *hook_text(const struct database *database, const struct node_view *node);
 /* Returns why the newest call of a node fails, in any role, or NULL. The caller frees. */
 char *hook_failure_text(const struct database *database, const struct node_view *node);
-
-#endif

@@ -21,7 +21,7 @@ char *age_text(int64_t since, int64_t now)
 		const char *name;
 	} units[] = {{86400, "d"}, {3600, "h"}, {60, "min"}, {1, "s"}};
 	int64_t age = since && now > since ? now - since : 0;
-	for (size_t i = 0; since && i < ARRAY_LENGTH(units); i++)
+	for (size_t i = 0; since && i < countof(units); i++)
 		if (age >= 2 * units[i].seconds || units[i].seconds == 1)
 			return str_printf("%lld %s", (long long)(age / units[i].seconds), units[i].name);
 	return str_dup("-");
@@ -41,7 +41,7 @@ const struct record *database_record(const struct database *database)
 
 const struct node_view *database_primary(const struct database *database)
 {
-	const struct node_view *found = NULL;
+	const struct node_view *found = nullptr;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
 		if (node->online && !node->stopped && node->published.role == ROLE_PRIMARY &&
@@ -143,7 +143,7 @@ char *why_not_seen_working(const struct node_view *node)
 	switch (node->sighting) {
 	case SIGHTING_NONE:
 		if (!node_is_unknown(node))
-			return NULL;
+			return nullptr;
 		return str_printf("%s, and the server %s", node->unheard ? "its last report may be old" : "no monitor runs",
 				  why_not_asked(node));
 	case SIGHTING_SILENT:
@@ -168,7 +168,7 @@ char *why_not_seen_working(const struct node_view *node)
 	case SIGHTING_WORKS:
 		break;
 	}
-	return NULL;
+	return nullptr;
 }
 
 const char *node_sighted_word(const struct node_view *node)
@@ -178,12 +178,12 @@ const char *node_sighted_word(const struct node_view *node)
 				   state == NODE_FOLLOWS_OLD_PRIMARY || state == NODE_LAGGING;
 	/* A monitor that has found a fault names it better. */
 	if (node_is_monitored(node) && !reports_replicating && !state_is_plain(state) && state != NODE_PRIMARY_ALONE)
-		return NULL;
+		return nullptr;
 	if (node_is_unknown(node) && !state_is_lasting_fault(state))
 		return "unknown";
 	if (node->sighting == SIGHTING_GONE)
 		return "not running";
-	return node->sighting == SIGHTING_NOT_REPLICATING && reports_replicating ? "not connected" : NULL;
+	return node->sighting == SIGHTING_NOT_REPLICATING && reports_replicating ? "not connected" : nullptr;
 }
 
 /* Returns the state of a node that is not known to be up in a role, or NULL. */
@@ -338,7 +338,7 @@ static const char *change_find(const struct database *database, const struct fac
 		if (node_receives(database, node) && !has_current_record(database, node))
 			return "a replica has yet to learn which nodes vote";
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool tally_count(const struct database *database, struct tally *ret)
@@ -383,7 +383,7 @@ static char *why_not_electable(const struct database *database, const struct nod
 {
 	struct tally tally;
 	if (!tally_count(database, &tally))
-		return NULL;
+		return nullptr;
 	if (tally.alone)
 		return str_printf("%s has unreplicated writes", database_primary(database)->name);
 	if (node->published.amnesia)
@@ -393,7 +393,7 @@ static char *why_not_electable(const struct database *database, const struct nod
 	uint64_t there = tally.replicas + should_vote(database_primary(database));
 	return there < tally.reports ? str_printf("only %llu of the %llu nodes that an election needs are in sync",
 						  (unsigned long long)there, (unsigned long long)tally.reports)
-				     : NULL;
+				     : nullptr;
 }
 
 /* Tells whether a node of a site without the ticket has diverged, whatever its last message is about. */
@@ -430,7 +430,7 @@ char *why_not_promotable(const struct database *database, const struct node_view
 	if (node->sighting == SIGHTING_GONE || (node->published.role != ROLE_PRIMARY && node->published.role != ROLE_REPLICA))
 		return str_dup("the server is not up");
 	if (node->published.role == ROLE_PRIMARY)
-		return NULL;
+		return nullptr;
 	if (node->published.no_address == TRI_YES)
 		return str_dup("the virtual IP cannot run there");
 	if (node->unheard)

@@ -1,8 +1,6 @@
 /* judge.h - draws conclusions from the overview: the primary, the votes, and each node's role and state. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_JUDGE_H
-#define SYSTOLE_CLI_VIEW_JUDGE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cli/view/overview.h"
@@ -64,5 +62,3 @@ bool node_receives(const struct database *database, const struct node_view *node
 bool node_is_silent(const struct node_view *node);
 /* Formats the time from `since` to `now`, such as "3 d" or "12 min". Returns "-" if `since` is 0. The caller frees. */
 char *age_text(int64_t since, int64_t now);
-
-#endif

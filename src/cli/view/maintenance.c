@@ -20,7 +20,7 @@ static const struct {
 
 bool finding_is_maintenance(const struct finding *finding)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(ways); i++)
+	for (size_t i = 0; i < countof(ways); i++)
 		if (str_equal(finding->what, ways[i].name))
 			return true;
 	return false;
@@ -88,7 +88,7 @@ static const struct node_view *last_primary(const struct database *database)
 static const struct node_view *absent_primary(const struct database *database)
 {
 	const struct node_view *last = last_primary(database);
-	return last && !last->online ? last : NULL;
+	return last && !last->online ? last : nullptr;
 }
 
 /* Tells whether a server runs on the node, and is not known to be read-only. */

@@ -1,9 +1,6 @@
 /* maintenance.h - what Pacemaker will not do in each way of maintenance, what has come of that, and the commands that end it.
  * tests/golden/maintenance has the table of ways and faults, and a screen for each cell. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_MAINTENANCE_H
-#define SYSTOLE_CLI_VIEW_MAINTENANCE_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "cli/view/finding.h"
 #include "cli/view/overview.h"
@@ -16,5 +13,3 @@ char *maintenance_text(const struct database *database, bool pcs);
 bool maintenance_check(const struct database *database, void (*tell)(void *data, const struct finding *finding), void *data);
 /* Tells whether maintenance_text() says all that a finding does. */
 bool finding_is_maintenance(const struct finding *finding);
-
-#endif

@@ -22,7 +22,7 @@
 char *agent_text_shorten(const char *text, const char *node)
 {
 	static const char last[] = FILL_COMMAND_END;
-	const char *command = text ? strstr(text, FILL_COMMAND_BEGIN) : NULL, *end = command ? strstr(command, last) : NULL;
+	const char *command = text ? strstr(text, FILL_COMMAND_BEGIN) : nullptr, *end = command ? strstr(command, last) : nullptr;
 	if (!end)
 		return str_dup(text);
 	return str_printf("%.*ssystole rebuild %s%s", (int)(command - text), text, node, end + strlen(last));
@@ -72,9 +72,9 @@ static bool any_replica_receives(const struct database *database)
 static char *credentials_advice(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
-	const char *path = credentials_file_of(database->parameters, database->instances > 1), *name = path ? strrchr(path, '/') : NULL;
+	const char *path = credentials_file_of(database->parameters, database->instances > 1), *name = path ? strrchr(path, '/') : nullptr;
 	if (!primary || !name)
-		return NULL;
+		return nullptr;
 	if (node == primary || !any_replica_receives(database))
 		return str_printf("systole accounts     # on %s, when all nodes have the same %s", primary->name, name + 1);
 	return str_printf("scp -p %s:%s %.*s     # on %s", primary->name, path, (int)(name + 1 - path), path, node->name);
@@ -100,7 +100,7 @@ static char *node_advice(const struct database *database, const struct node_view
 	if (node->unclean)
 		return str_printf("stonith_admin --confirm %s     # only when you have seen that it is off", node->name);
 	if (!node->online && node->answer.writable == TRI_YES)
-		return NULL; /* maintenance has left it running, and maintenance_text() has the steps in their order */
+		return nullptr; /* maintenance has left it running, and maintenance_text() has the steps in their order */
 	if (!node->online && !node->joining)
 		return str_printf("systemctl start pacemaker     # on %s; if it runs, check the network", node->name);
 	if (node->standby)
@@ -122,7 +122,7 @@ static char *node_advice(const struct database *database, const struct node_view
 	if (reason == REASON_REPLICATION_DENIED || reason == REASON_REPLICATION_PASSWORD_CHANGED || reason == REASON_ADMINISTRATION_DENIED)
 		return credentials_advice(database, node);
 	_cleanup_free_ char *rebuild = str_printf("systole rebuild %s", node->name);
-	return advice_cut(text, rebuild) ? str_dup(rebuild) : NULL;
+	return advice_cut(text, rebuild) ? str_dup(rebuild) : nullptr;
 }
 
 static char *unclean_message(const struct node_view *node)
@@ -144,14 +144,14 @@ static char *witness_message(const struct database *database, const struct node_
 	return database_primary(database) && !record_names_witness(database_record(database), node->name)
 		   ? str_dup(
 			 "the witness does not vote yet: both database nodes must be in sync, with a version of Systole that has witnesses")
-		   : NULL;
+		   : nullptr;
 }
 
 /* Returns what follows the colon in a word of db-state, or NULL. */
 static const char *word_details(const char *word)
 {
 	const char *colon = strstr(word, ": ");
-	return colon ? colon + 2 : NULL;
+	return colon ? colon + 2 : nullptr;
 }
 
 /* Returns the most important message about a node, or NULL. The agent's current trouble comes before the last failed action, which
@@ -206,7 +206,7 @@ static void note_add(struct notes *notes, const struct node_view *node, bool unf
 static void bar_notes_add(struct notes *notes, const struct node_view *node)
 {
 	for (const struct bar *bar = node->bars; bar < node->bars + node->bar_count; bar++) {
-		_cleanup_free_ char *result = bar->by_failures && !str_empty(node->result) ? node_result(node) : NULL;
+		_cleanup_free_ char *result = bar->by_failures && !str_empty(node->result) ? node_result(node) : nullptr;
 		_cleanup_free_ char *text = result ? str_printf("%s. The last failure: %s", bar->text, result) : str_dup(bar->text);
 		note_add(notes, node, !node_is_witness(node), text, bar->cure);
 	}
@@ -224,21 +224,21 @@ static bool bars_explain(const struct node_view *node, const char *message)
 static void node_notes_add(struct notes *notes, const struct database *database, const struct node_view *node)
 {
 	_cleanup_free_ char *message = node_message(database, node),
-			    *unfit = node_is_witness(node) ? NULL : why_not_promotable(database, node);
+			    *unfit = node_is_witness(node) ? nullptr : why_not_promotable(database, node);
 	if (node->bar_count)
 		bar_notes_add(notes, node);
 	if (!str_empty(message) && !bars_explain(node, message)) {
 		_cleanup_free_ char *text = agent_text_shorten(message, node->name), *advice = node_advice(database, node, text);
-		note_add(notes, node, unfit != NULL, text, advice);
+		note_add(notes, node, unfit != nullptr, text, advice);
 	}
 	const char *const others[] = {
-	    node->trouble_id == REASON_ACKNOWLEDGED_AND_LOST ? NULL : node->lost_writes,
-	    node->trouble_id == REASON_PROCESS_NOT_RUNNING ? NULL : node->workers,
-	    node->online && is_up(node) && node->note && !(message && strstr(message, node->note)) ? node->note : NULL,
+	    node->trouble_id == REASON_ACKNOWLEDGED_AND_LOST ? nullptr : node->lost_writes,
+	    node->trouble_id == REASON_PROCESS_NOT_RUNNING ? nullptr : node->workers,
+	    node->online && is_up(node) && node->note && !(message && strstr(message, node->note)) ? node->note : nullptr,
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(others); i++)
+	for (size_t i = 0; i < countof(others); i++)
 		if (!str_empty(others[i]))
-			note_add(notes, node, false, others[i], NULL);
+			note_add(notes, node, false, others[i], nullptr);
 }
 
 struct notes notes_collect(const struct database *database, const struct node_view *only)

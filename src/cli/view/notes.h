@@ -1,8 +1,6 @@
 /* notes.h - the messages below the table of `systole status`: what is wrong with which node, and what to type. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_NOTES_H
-#define SYSTOLE_CLI_VIEW_NOTES_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "cli/view/overview.h"
@@ -31,5 +29,3 @@ enum reason node_reason(const struct node_view *node);
 char *node_result(const struct node_view *node);
 /* Copies an agent's message, with `systole rebuild NODE` in place of its long command for crm_mon. NULL gives NULL. The caller frees. */
 char *agent_text_shorten(const char *text, const char *node);
-
-#endif

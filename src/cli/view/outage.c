@@ -23,7 +23,7 @@ static bool trouble_blocks_writes(const struct node_view *primary)
 {
 	static const enum reason blocking[] = {REASON_WRITES_LOCKED, REASON_COMMITS_HANG, REASON_PRIMARY_READ_ONLY, REASON_SERVER_GONE,
 					       REASON_SERVER_FROZEN};
-	for (size_t i = 0; i < ARRAY_LENGTH(blocking); i++)
+	for (size_t i = 0; i < countof(blocking); i++)
 		if (primary->trouble_id == blocking[i])
 			return true;
 	if (primary_waits_for_replicas(primary))
@@ -36,10 +36,10 @@ char *why_not_serving(const struct overview *overview, const struct database *da
 {
 	const struct node_view *primary = database_primary(database);
 	if (!primary)
-		return NULL;
+		return nullptr;
 	if (trouble_blocks_writes(primary))
 		return str_dup(primary->trouble);
-	char *fault = primary->sighting == SIGHTING_SEMI_SYNC_OFF ? NULL : why_not_seen_working(primary);
+	char *fault = primary->sighting == SIGHTING_SEMI_SYNC_OFF ? nullptr : why_not_seen_working(primary);
 	/* The monitor's message about a stall may name its cause. It may also be old, so it hides no other fault. */
 	bool stands_still = primary->sighting == SIGHTING_SILENT || primary->sighting == SIGHTING_WRITES_STUCK ||
 			    primary->sighting == SIGHTING_COMMITS_BLOCKED;
@@ -70,7 +70,7 @@ char *why_not_catching_up(const struct database *database)
 		return strlen(cause) < CAUSE_MAX ? str_printf("%s does not catch up: %s", node->name, cause)
 						 : str_printf("%s does not catch up", node->name);
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool virtual_ip_is_unproved(const struct database *database)
@@ -98,7 +98,7 @@ bool primary_rolls_back_writes(const struct database *database)
 
 char *awaited_action_text(const struct overview *overview, const struct database *database, int64_t now)
 {
-	char *text = NULL;
+	char *text = nullptr;
 	int64_t oldest = now - NOTABLE_S + 1;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		_cleanup_free_ char *pending = str_printf("(" PENDING_ON_NODE ")", node->name, database->name, database->name);

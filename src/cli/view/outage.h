@@ -1,6 +1,5 @@
 /* outage.h - whether clients can write on the primary. The headline, the exit status, `systole check` and the metrics go by it. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_OUTAGE_H
-#define SYSTOLE_CLI_VIEW_OUTAGE_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -20,5 +19,3 @@ bool primary_rolls_back_writes(const struct database *database);
 /* Returns a sentence on the action of another resource that has run for longest, or NULL if none has for seconds. Pacemaker begins no
  * failover before its end. The caller frees. */
 char *awaited_action_text(const struct overview *overview, const struct database *database, int64_t now);
-
-#endif

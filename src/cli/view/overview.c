@@ -34,7 +34,7 @@ static void parameter_add(struct database *database, const char *name, const cha
 		count++;
 	database->parameters = mem_grow(database->parameters, count + 2, sizeof(char *));
 	database->parameters[count] = str_printf("%s=%s", name, value);
-	database->parameters[count + 1] = NULL;
+	database->parameters[count + 1] = nullptr;
 }
 
 static void parameter_read(xmlXPathContext *xpath, xmlNode *pair, void *data)
@@ -86,7 +86,7 @@ static const char *why_not_allowed_by_cib(xmlXPathContext *xpath, xmlNode *from,
 		return "no election is held without notify=true";
 	return xpath_is(xpath, from, "boolean(" LOCATION "[@rsc=$db or @rsc=$clone][@node=$node][@score='-INFINITY'])")
 		   ? "a location constraint bans it"
-		   : NULL;
+		   : nullptr;
 }
 
 /* Reads an element node_state into the node_view `data`. */
@@ -149,7 +149,7 @@ static void config_read(struct database *database)
 static void site_read(xmlXPathContext *xpath, xmlNode *from, struct database *database)
 {
 	const char *address = env_get(database->parameters, "OCF_RESKEY_other_site");
-	database->site = (struct site_view){.address = str_empty(address) ? NULL : str_dup(address),
+	database->site = (struct site_view){.address = str_empty(address) ? nullptr : str_dup(address),
 					    .ticket = xpath_text(xpath, from, TICKET_CONSTRAINT "/@ticket"),
 					    .granted = xpath_is(xpath, from, TICKET_STATE "/@granted"),
 					    .booth = xpath_is(xpath, from, "boolean(" TICKET_STATE "[@owner or @expires])")};
@@ -216,8 +216,9 @@ static char *cluster_name(xmlXPathContext *xpath, xmlNode *root)
 int overview_read(const char *cib, struct overview *ret, struct error *err)
 {
 	xmlDoc *document =
-	    cib ? xmlReadMemory(cib, (int)strlen(cib), NULL, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING) : NULL;
-	xmlXPathContext *xpath = document ? xmlXPathNewContext(document) : NULL;
+	    cib ? xmlReadMemory(cib, (int)strlen(cib), nullptr, nullptr, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)
+		: nullptr;
+	xmlXPathContext *xpath = document ? xmlXPathNewContext(document) : nullptr;
 	*ret = (struct overview){0};
 	if (!xpath) {
 		xmlFreeDoc(document);
@@ -259,12 +260,12 @@ void overview_votes_set(struct overview *overview, const struct quorum_votes *vo
 
 char *overview_find(const struct overview *overview, const char *xpath_format, ...)
 {
-	xmlXPathContext *xpath = overview->document ? xmlXPathNewContext(overview->document) : NULL;
+	xmlXPathContext *xpath = overview->document ? xmlXPathNewContext(overview->document) : nullptr;
 	if (!xpath)
-		return NULL;
+		return nullptr;
 	va_list arguments;
 	va_start(arguments, xpath_format);
-	_cleanup_free_ char *expression = NULL;
+	_cleanup_free_ char *expression = nullptr;
 	if (vasprintf(&expression, xpath_format, arguments) < 0)
 		abort();
 	va_end(arguments);
@@ -301,7 +302,7 @@ static void node_clear(struct node_view *node)
 			 node->compared,
 			 node->compared_by_hand,
 			 node->compared_objects};
-	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
+	for (size_t i = 0; i < countof(owned); i++)
 		free(owned[i]);
 	for (size_t i = 0; i < node->bar_count; i++) {
 		free(node->bars[i].text);
@@ -343,7 +344,7 @@ struct node_view *database_node(const struct database *database, const char *nam
 	for (size_t i = 0; i < database->count; i++)
 		if (str_equal(database->nodes[i].name, name))
 			return &database->nodes[i];
-	return NULL;
+	return nullptr;
 }
 
 #define CRASH_LOOP 4	 /* failures */
@@ -357,6 +358,6 @@ char *database_crashes_text(const struct overview *overview, const struct databa
 			  "/nvpair[starts-with(@name, 'fail-count-%s#monitor')][@value < 1000000]/@value)",
 			  database->name, (long long)now - CRASH_LOOP_S, database->name);
 	if (number_or(count, 0) < CRASH_LOOP)
-		return NULL;
+		return nullptr;
 	return str_printf("Servers fail again and again: %s times lately. See their error logs, and systole history.", count);
 }

@@ -1,10 +1,8 @@
 /* overview.h - the state of each database of the cluster, from Pacemaker's CIB and from what the nodes publish. Pure: texts are handed
  * in. */
-#ifndef SYSTOLE_CLI_VIEW_OVERVIEW_H
-#define SYSTOLE_CLI_VIEW_OVERVIEW_H
+#pragma once
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -155,7 +153,7 @@ struct overview {
 
 /* Parses a CIB, as `cibadmin --query` prints it, into an overview. The nodes' states, and what they publish privately, are added by
  * overview_gather(). */
-int overview_read(const char *cib, struct overview *ret, struct error *err);
+[[nodiscard]] int overview_read(const char *cib, struct overview *ret, struct error *err);
 /* Adds Corosync's votes to the overview and its nodes. */
 void overview_votes_set(struct overview *overview, const struct quorum_votes *votes);
 /* Evaluates an XPath expression on the CIB, and returns the result as text. Returns NULL if the result is empty, or the overview has no CIB.
@@ -165,5 +163,3 @@ char *overview_find(const struct overview *overview, const char *xpath_format, .
 char *database_crashes_text(const struct overview *overview, const struct database *database, int64_t now);
 void overview_clear(struct overview *overview);
 struct node_view *database_node(const struct database *database, const char *name);
-
-#endif

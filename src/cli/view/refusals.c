@@ -28,9 +28,9 @@
 static char *why_not_lost(const char *name, const struct node_view *node, enum tri clean)
 {
 	if (!node)
-		return NULL;
+		return nullptr;
 	if (node->online && node->published.data == TRI_NO && node->published.worker != TRI_YES)
-		return NULL;
+		return nullptr;
 	if (node->online && node->published.data == TRI_YES)
 		return str_printf("%s is up and has its data, and is promoted as soon as possible: systole why %s", name, name);
 	if (node->online)
@@ -40,7 +40,7 @@ static char *why_not_lost(const char *name, const struct node_view *node, enum t
 		return str_printf("%s may still run, and take writes: it was not fenced. When it is switched off for good: "
 				  "stonith_admin --confirm %s",
 				  name, name);
-	return NULL;
+	return nullptr;
 }
 
 static bool is_successor(const struct node_view *node, const char *name)
@@ -56,7 +56,7 @@ static bool is_missing(const struct node_view *node)
 const char *database_awaited(const struct database *database)
 {
 	const struct record *record = database_record(database);
-	const char *missing = is_missing(database_node(database, record->primary)) ? record->primary : NULL;
+	const char *missing = is_missing(database_node(database, record->primary)) ? record->primary : nullptr;
 	bool waits = false;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		waits = waits || (node->online && node->unfit_id == REASON_PROOF_AWAITED);
@@ -64,7 +64,7 @@ const char *database_awaited(const struct database *database)
 			missing = node->name;
 	}
 	if (!waits)
-		return NULL;
+		return nullptr;
 	return missing ? missing : record->primary;
 }
 
@@ -79,7 +79,7 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 	/* It need not be fenced: the election goes by the usual rules. */
 	const char *awaited = database_awaited(database);
 	if (awaited)
-		return str_equal(awaited, name) ? NULL : str_printf("the node that the election waits for is %s", awaited);
+		return str_equal(awaited, name) ? nullptr : str_printf("the node that the election waits for is %s", awaited);
 	if (record->mode != RECORD_ALONE)
 		return str_dup("no node is known to have unreplicated writes. To see why no node is promoted: systole why");
 	if (!str_equal(record->primary, name))
@@ -89,7 +89,7 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 		return back;
 	for (size_t i = 0; i < database->count; i++)
 		if (is_successor(&database->nodes[i], name))
-			return NULL;
+			return nullptr;
 	return str_dup("no other node is up with data, so none could be promoted. Start the other nodes; if all data is gone, see \"All "
 		       "data gone\" in the guide");
 }
@@ -114,7 +114,7 @@ struct record record_given_up(const struct record *record)
 struct record database_given_up(const struct database *database)
 {
 	struct record next = *database_record(database);
-	bool waits = database_awaited(database) != NULL;
+	bool waits = database_awaited(database) != nullptr;
 	if (!waits)
 		next = record_given_up(&next);
 	for (size_t i = 0; i < database->count; i++)
@@ -130,7 +130,7 @@ const struct node_view *node_lacking_record(const struct database *database, con
 		if (node->online && node->published.role == ROLE_REPLICA && record_newer(record, &node->published.record))
 			return node;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Builds the facts that a node's agent would have when asked to rebuild. The caller frees only the array of peers, whose contents
@@ -160,7 +160,7 @@ static char *why_not_replaceable(const struct database *database, const struct n
 	config.instance.clustered = true;
 	struct facts facts = node_facts_make(database, node);
 	const struct peer_facts *primary = facts_primary(&facts), *other = facts_without_data(&facts);
-	char *why = NULL;
+	char *why = nullptr;
 	if (!primary)
 		why = str_printf("%s took part in a later election, and cannot replicate from the current primary: systole why %s",
 				 node->name, node->name);
@@ -200,7 +200,7 @@ char *why_not_rebuild(const struct overview *overview, const struct database *da
 	if (!forced && !node_needs_data(node))
 		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway: systole rebuild %s --force --ssh",
 				  node->name, node->name);
-	return primary ? why_not_replaceable(database, node) : NULL;
+	return primary ? why_not_replaceable(database, node) : nullptr;
 }
 
 /* Counts the voters on which Pacemaker can run the agent, whether or not their servers start. */
@@ -231,7 +231,7 @@ char *why_not_run_alone(const struct overview *overview, const struct database *
 		return str_dup("with durability=adaptive the primary goes on by itself as soon as it can: there is nothing to do");
 	if (tally.voters > 2 && voters_at_hand(database) <= tally.voters / 2)
 		return str_dup("a majority of the nodes must record it: first start another node, or end its standby");
-	return NULL;
+	return nullptr;
 }
 
 char *why_not_drill(const struct overview *overview, const struct database *database)
@@ -248,6 +248,6 @@ char *why_not_drill(const struct overview *overview, const struct database *data
 			return str_printf("%s: %s", node->name, node->online ? node->trouble : "it is offline");
 	}
 	return database_failures_tolerated(overview, database)
-		   ? NULL
+		   ? nullptr
 		   : str_dup("the cluster cannot survive the loss of a node now: systole status");
 }

@@ -1,8 +1,5 @@
 /* refusals.h - the conditions of the commands give-up, rebuild, run-alone and drill. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_REFUSALS_H
-#define SYSTOLE_CLI_VIEW_REFUSALS_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
@@ -31,5 +28,3 @@ char *why_not_run_alone(const struct overview *overview, const struct database *
 /* Returns why a failover drill is unsafe now, or NULL. All nodes must be online and without trouble, and the cluster able to lose one. It
  * also refuses durability=async, and a primary that a constraint pins. The caller frees. */
 char *why_not_drill(const struct overview *overview, const struct database *database);
-
-#endif

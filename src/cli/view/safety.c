@@ -37,7 +37,7 @@ const struct node_view *database_unfenced_node(const struct database *database)
 		if ((node->online || node->unclean) && (node->fencing == FENCING_MISSING || node->fencing == FENCING_FAILED))
 			return node;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static uint64_t node_bit(const struct database *database, const struct node_view *node)
@@ -91,7 +91,7 @@ static const struct node_view *node_without_device(const struct snapshot *now, u
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (now->overview->device_votes && node->online && !node->member.has_device && !(gone & node_bit(database, node)))
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 /* Tells whether Corosync keeps quorum without some machines. If it has not told its votes, each online node has one, and a pair without a
@@ -286,7 +286,7 @@ static char *obstacle_text(const struct snapshot *now, enum obstacle obstacle, c
 	case OBSTACLE_NONE:
 		break;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Tells whether the database survives without `gone`, whichever `more` nodes from the index `first` on fail too. */
@@ -319,7 +319,7 @@ uint64_t database_failures_tolerated(const struct overview *overview, const stru
 enum obstacle database_obstacle(const struct overview *overview, const struct database *database, char **ret_why)
 {
 	const struct snapshot now = snapshot_make(overview, database);
-	const struct node_view *needed = NULL;
+	const struct node_view *needed = nullptr;
 	enum obstacle first = OBSTACLE_NONE;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		enum obstacle its = loss_judge(&now, node_bit(database, node), node_bit(database, node));
@@ -328,7 +328,7 @@ enum obstacle database_obstacle(const struct overview *overview, const struct da
 			needed = node;
 		}
 	}
-	*ret_why = needed ? obstacle_text(&now, first, needed) : NULL;
+	*ret_why = needed ? obstacle_text(&now, first, needed) : nullptr;
 	return first;
 }
 

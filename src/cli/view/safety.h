@@ -1,7 +1,6 @@
 /* safety.h - what happens if nodes fail or are stopped, by Corosync's votes and the election's own arithmetic. All answers come from
  * loss_judge(). tests/unit/simulation_answers.c tests each by doing what it allows. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_SAFETY_H
-#define SYSTOLE_CLI_VIEW_SAFETY_H
+#pragma once
 
 #include <stdint.h>
 
@@ -41,5 +40,3 @@ char *server_stop_verdict(const struct overview *overview, const struct database
 			  enum tri *ret_may);
 /* Returns an online or unclean node whose fencing device is missing or has failed, or NULL. */
 const struct node_view *database_unfenced_node(const struct database *database);
-
-#endif

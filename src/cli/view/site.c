@@ -40,7 +40,7 @@ bool database_is_standby(const struct database *database)
 const char *site_role(const struct database *database)
 {
 	if (!database->site.address)
-		return NULL;
+		return nullptr;
 	return database_is_standby(database) ? "standby" : database_primary(database) || database->site.granted ? "active" : "inactive";
 }
 
@@ -84,7 +84,7 @@ uint64_t site_reports_needed(const struct database *database, const char *leavin
 
 uint64_t site_nodes_needed(const struct database *database)
 {
-	uint64_t voters = database->instances, with_successors = site_reports_needed(database, NULL, NULL);
+	uint64_t voters = database->instances, with_successors = site_reports_needed(database, nullptr, nullptr);
 	for (size_t i = 0; i < database->count; i++)
 		voters -= database->nodes[i].non_voting && voters;
 	uint64_t majority = voters == 2 ? 1 : voters / 2 + 1;
@@ -99,7 +99,7 @@ char *why_not_standby_healthy(const struct overview *overview, const struct data
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		following += node_counts_at_standby(node);
 	if (following >= needed)
-		return NULL;
+		return nullptr;
 	return following ? str_printf("only %llu of the %llu nodes that an election needs replicate from the other site",
 				      (unsigned long long)following, (unsigned long long)needed)
 			 : str_dup("no node replicates from the other site and can be promoted");
@@ -135,7 +135,7 @@ const struct gtid_set *database_source_position(const struct database *database)
 	const struct node_view *primary = database_primary(database);
 	if (primary)
 		return primary->published.position;
-	return database->old_position ? database->old_position : other_site_is_later(database) ? database->site.position : NULL;
+	return database->old_position ? database->old_position : other_site_is_later(database) ? database->site.position : nullptr;
 }
 
 bool other_site_is_later(const struct database *database)
@@ -153,7 +153,7 @@ static void position_join(struct gtid_set **all, const struct node_view *node)
 
 static struct gtid_set *positions_join(const struct database *database, bool with_diverged)
 {
-	struct gtid_set *all = NULL;
+	struct gtid_set *all = nullptr;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		bool last = str_equal(node->name, database_record(database)->primary) && !database_is_standby(database);
 		if (node->published.diverged != TRI_YES || last || with_diverged)
@@ -187,7 +187,7 @@ static bool site_has_diverged(const struct database *database)
  * site would seem to have both histories, which no server has. The caller frees. */
 static struct gtid_set *diverged_history(const struct database *database)
 {
-	struct gtid_set *own = NULL;
+	struct gtid_set *own = nullptr;
 	const struct node_view *end = database->nodes + database->count;
 	for (const struct node_view *node = database->nodes; node < end; node++)
 		if (node->published.diverged == TRI_YES)
@@ -248,7 +248,7 @@ char *why_not_own_history(const struct database *database, const struct gtid_set
 {
 	_cleanup_gtid_ struct gtid_set *all = nodes_position(database);
 	if (gtid_set_contains(other, all))
-		return NULL;
+		return nullptr;
 	if (!site_can_elect_own_history(database, other))
 		return str_dup("the running voters that have this site's own transactions are too few for an election, so neither site "
 			       "would take writes. To see which have them: systole status");
@@ -263,7 +263,7 @@ char *why_not_own_history(const struct database *database, const struct gtid_set
 			    "data. Keep it out until this site is active: pcs node standby %s",
 			    node->name, node->name);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns what the other site is known to have, or NULL. */
@@ -358,7 +358,7 @@ static char *lacking_text(const struct database *database)
 	_cleanup_gtid_ struct gtid_set *own = site_position(database);
 	enum gtid_relation relation = gtid_set_compare(own, other);
 	if (relation != GTID_BEHIND && relation != GTID_DIVERGED)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *split = split_text(own, other);
 	if (relation == GTID_BEHIND || database->site.booth)
 		return str_printf("\n%s Run systole there.", split);
@@ -372,7 +372,7 @@ static char *standby_advice(const struct database *database, bool is_healthy)
 	if ((other_site_is_later(database) || site->held) && any_node_diverged(database))
 		return taken_over_text(database, newest_epoch(database) && site_has_diverged(database));
 	if (is_healthy || !site->error)
-		return NULL;
+		return nullptr;
 	char *lacking = lacking_text(database);
 	if (lacking || site->booth)
 		return lacking;
@@ -416,7 +416,7 @@ char *site_summary(const struct overview *overview, const struct database *datab
 	if (database_is_standby(database))
 		return standby_summary(overview, database);
 	if (!site->address || !site->ticket || site->granted || database_primary(database))
-		return NULL;
+		return nullptr;
 	if (other_site_is_later(database))
 		return yielding_summary(database);
 	_cleanup_free_ char *lacking = lacking_text(database);
@@ -433,7 +433,7 @@ char *other_site_text(const struct database *database)
 	const struct site_view *site = &database->site;
 	const struct node_view *primary = database_primary(database);
 	if (!site->address || !primary)
-		return NULL;
+		return nullptr;
 	if (!site->position)
 		return str_printf("The standby site, %s, does not answer: %s. Run systole there.", site->address,
 				  site->error ? site->error : "it was not asked");

@@ -1,6 +1,5 @@
 /* site.h - the part that a cluster has in a pair of sites: active or standby, whether a standby is healthy, and its lag. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_SITE_H
-#define SYSTOLE_CLI_VIEW_SITE_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -56,5 +55,3 @@ char *why_not_own_history(const struct database *database, const struct gtid_set
 char *site_summary(const struct overview *overview, const struct database *database);
 /* Returns a sentence about the other site for a cluster that has a primary, or NULL if there is no other site. The caller frees. */
 char *other_site_text(const struct database *database);
-
-#endif

@@ -33,7 +33,7 @@ static bool table_shows_cause(const struct database *database)
 /* Returns the lines on a stalled replica, failing writes and an unproved virtual IP, each after a line break. The caller frees. */
 static char *results_text(const struct database *database)
 {
-	_cleanup_free_ char *stall = why_not_catching_up(database), *sentence = stall ? str_printf("%s.", stall) : NULL,
+	_cleanup_free_ char *stall = why_not_catching_up(database), *sentence = stall ? str_printf("%s.", stall) : nullptr,
 			    *folded = sentence ? text_fold(sentence) : str_dup("");
 	return str_printf("%s%s%s%s", stall ? "\n" : "", folded, primary_rolls_back_writes(database) ? ROLLED_BACK : "",
 			  virtual_ip_is_unproved(database) ? "\nNo other node has ever reached the virtual IP. Test it from a client."
@@ -42,7 +42,7 @@ static char *results_text(const struct database *database)
 
 static const char *outage_lead(const struct node_view *primary, const char *outage)
 {
-	_cleanup_free_ char *unknown = node_is_unknown(primary) ? why_not_seen_working(primary) : NULL;
+	_cleanup_free_ char *unknown = node_is_unknown(primary) ? why_not_seen_working(primary) : nullptr;
 	if (str_equal(outage, unknown))
 		return "It is not known whether clients can write";
 	return str_starts(outage, CONNECTIONS_FAIL) ? "Clients may be shut out, as the replicas are" : "Clients cannot write";
@@ -61,7 +61,7 @@ static const char *alone_text(const struct database *database)
 /* Returns the lines on whether clients can write, and how many nodes may fail. There must be a primary. The caller frees. */
 static char *tolerance_text(const struct overview *overview, const struct database *database)
 {
-	_cleanup_free_ char *why = NULL, *outage = why_not_serving(overview, database);
+	_cleanup_free_ char *why = nullptr, *outage = why_not_serving(overview, database);
 	enum obstacle obstacle = database_obstacle(overview, database, &why);
 	if (outage) {
 		const char *lead = outage_lead(database_primary(database), outage);
@@ -95,7 +95,7 @@ static const char *why_not_guaranteed(const struct node_view *primary)
 		return "has an external replica that acknowledges commits";
 	if (primary->trouble_id == REASON_VARIABLE_CHANGED)
 		return "has an unsafe setting";
-	return primary->trouble_id == REASON_SEMI_SYNC_OFF ? "waits for no replica" : NULL;
+	return primary->trouble_id == REASON_SEMI_SYNC_OFF ? "waits for no replica" : nullptr;
 }
 
 bool database_is_guaranteed(const struct database *database)
@@ -112,9 +112,9 @@ char *database_copies_text(const struct database *database)
 	const struct node_view *primary = database_primary(database);
 	struct tally tally;
 	if (!tally_count(database, &tally) || tally.alone || primary->trouble_id == REASON_NO_REPLICA_ACKNOWLEDGES)
-		return NULL;
+		return nullptr;
 	if (node_is_unknown(primary) || primary->sighting == SIGHTING_GONE)
-		return NULL;
+		return nullptr;
 	uint64_t others = tally.acknowledgers;
 	if (others && why_not_guaranteed(primary))
 		return str_printf("A failover can lose acknowledged commits: %s %s.", primary->name, why_not_guaranteed(primary));
@@ -142,10 +142,10 @@ static const char *node_activity(const struct node_view *node)
 	if (node->joining)
 		return "is joining";
 	if (!node->online || node_is_kept_out(node) || node->stopped || node->failure || node->why_not_allowed)
-		return NULL;
+		return nullptr;
 	if (node->state == NODE_PROMOTING)
 		return "is being promoted";
-	return node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_RECOVERING ? "is not ready yet" : NULL;
+	return node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_RECOVERING ? "is not ready yet" : nullptr;
 }
 
 /* Returns the headline if maintenance may have left a primary running that Pacemaker does not know, or NULL. The caller frees. */
@@ -157,7 +157,7 @@ static char *unlisted_primary_text(const struct database *database)
 	const struct node_view *last = database_node(database, database_record(database)->primary);
 	bool left_running = last && !last->online && (!database->managed || last->maintenance);
 	if (!left_running || last->answer.contact == CONTACT_REFUSED || last->answer.writable == TRI_NO)
-		return NULL;
+		return nullptr;
 	return str_printf("%s: the primary is not known. It was %s, where neither Pacemaker nor the server answers.", database->name,
 			  last->name);
 }
@@ -238,7 +238,7 @@ char *database_summary(const struct overview *overview, const struct database *d
 	_cleanup_free_ char *state = state_text(overview, database, now);
 	bool may_fail_over = overview->quorum && !overview->outdated && !database->adopting && !database_is_standby(database);
 	bool is_needed = may_fail_over && !database_is_served(overview, database);
-	_cleanup_free_ char *awaited = is_needed ? awaited_action_text(overview, database, now) : NULL;
+	_cleanup_free_ char *awaited = is_needed ? awaited_action_text(overview, database, now) : nullptr;
 	if (!awaited)
 		return str_dup(state);
 	_cleanup_free_ char *folded = text_fold(awaited);
@@ -278,7 +278,7 @@ static void standby_check(const struct overview *overview, const struct database
 static void service_check(const struct overview *overview, const struct database *database,
 			  void (*tell)(void *data, const struct finding *finding), void *data)
 {
-	_cleanup_free_ char *why = NULL, *outage = why_not_serving(overview, database);
+	_cleanup_free_ char *why = nullptr, *outage = why_not_serving(overview, database);
 	if (outage)
 		tell(data, &(struct finding){.what = node_is_unknown(database_primary(database)) ? "primary" : "clients cannot write",
 					     .where = database->name,

@@ -1,6 +1,5 @@
 /* summary.h - the state of a database as a whole, for the headline and for `systole check`. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_SUMMARY_H
-#define SYSTOLE_CLI_VIEW_SUMMARY_H
+#pragma once
 
 #include <stdint.h>
 
@@ -21,5 +20,3 @@ void safety_check(const struct overview *overview, const struct database *databa
 /* Calls `tell` if a witness votes, and corosync.conf, which may be NULL, has only one link. */
 void second_link_advise(const struct database *database, const char *corosync, void (*tell)(void *data, const struct finding *finding),
 			void *data);
-
-#endif

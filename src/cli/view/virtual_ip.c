@@ -57,7 +57,7 @@ static const struct node_view *node_running(const struct overview *overview, con
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (was_left_running(overview, node, resource, ""))
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 /* Returns a node besides `first` on which a probe has found a resource running, or NULL. Only a probe counts. Pacemaker starts no address
@@ -68,7 +68,7 @@ static const struct node_view *second_node_running(const struct overview *overvi
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (node != first && was_left_running(overview, node, resource, "[@operation = 'monitor'][@interval = 0]"))
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 /* Tells whether the nth resource speaks for its address. Of several with one address, that is the first that does not run, or else the
@@ -116,7 +116,7 @@ char *why_not_addressed(const struct overview *overview, const struct database *
 	for (size_t nth = 1;; nth++) {
 		_cleanup_free_ char *resource = address_field(overview, database, nth, "@id");
 		if (!resource)
-			return NULL;
+			return nullptr;
 		if (was_left_running(overview, node, resource, "")) {
 			const struct node_view *second = second_node_running(overview, database, resource, node);
 			if (second)

@@ -1,6 +1,5 @@
 /* virtual_ip.h - where the addresses that go with the primary run, by the CIB. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_VIRTUAL_IP_H
-#define SYSTOLE_CLI_VIEW_VIRTUAL_IP_H
+#pragma once
 
 #include "cli/view/overview.h"
 
@@ -13,5 +12,3 @@ bool virtual_ip_has_provider(const struct overview *overview, const struct datab
 /* Returns which address resource does not run on the node, with the reason if its start has failed there, or which runs on a second node
  * too; NULL if all run there only. The caller frees. */
 char *why_not_addressed(const struct overview *overview, const struct database *database, const struct node_view *node);
-
-#endif

@@ -109,7 +109,7 @@ static const char *why_not_alone(const struct facts *facts)
 		return "whether this node has quorum is not known";
 	if (facts->quorum != TRI_YES)
 		return "Corosync says that this node has no quorum";
-	return facts->rejoining == TRI_YES ? "the network has just come back" : NULL;
+	return facts->rejoining == TRI_YES ? "the network has just come back" : nullptr;
 }
 
 /* Says that commits wait. obstacle: why the primary does not run without replicas; NULL: only because nobody has asked for it. */
@@ -143,11 +143,11 @@ static struct verdict decide_insisting(const struct config *config, const struct
 				      "`" RUN_ALONE_COMMAND "`: will run without replicas once a majority of the nodes has agreed");
 	}
 	if (facts->copy_held_up != TRI_YES)
-		return say_blocked(facts, k, NULL);
+		return say_blocked(facts, k, nullptr);
 	if (!alone_is_recorded(config, facts))
 		return verdict_record(&record, "a copy for a replica waits for the commits that wait for a replica");
 	if (!facts_confirmed(config, facts))
-		return say_blocked(facts, k, NULL);
+		return say_blocked(facts, k, nullptr);
 	return verdict_step(STEP_FREE_COPY, "disconnects the clients whose commits wait, so that a replica's copy can finish");
 }
 
@@ -161,7 +161,7 @@ static struct verdict decide_alone(const struct config *config, const struct fac
 	/* crm_mon keeps the first message, so an obstacle that passes in a moment must not hide the command. */
 	bool names_command = durability_insists(config, facts) && depends_on_quorum && facts->quorum != TRI_NO;
 	if (why_not_alone(facts))
-		return say_blocked(facts, k, names_command ? NULL : why_not_alone(facts));
+		return say_blocked(facts, k, names_command ? nullptr : why_not_alone(facts));
 	if (durability_insists(config, facts))
 		return decide_insisting(config, facts, k);
 	/* A replica that has just been restarted is back in a moment. */

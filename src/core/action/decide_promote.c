@@ -365,7 +365,7 @@ static struct verdict decide_promote_up(const struct config *config, const struc
 	if (!server->executed)
 		return verdict_step(STEP_WAIT, "its own position is not known");
 	if (!ownership_admits(facts))
-		return ownership_refusal(facts, NULL, OCF_ERR_GENERIC);
+		return ownership_refusal(facts, nullptr, OCF_ERR_GENERIC);
 	if (server->user_data == TRI_UNKNOWN && gtid_set_empty(server->executed))
 		return verdict_look(LOOK_USER_DATA);
 	if (server->data_epoch_known != TRI_YES)

@@ -282,9 +282,8 @@ struct verdict decide_end(const struct facts *facts)
 	return verdict_step(STEP_WAIT, KILLED_NOT_ENDED);
 }
 
-struct verdict decide_stop(const struct config *config, const struct facts *facts)
+struct verdict decide_stop(const struct config *, const struct facts *facts)
 {
-	(void)config;
 	struct verdict waiting;
 	if (facts->worker == TRI_YES || facts->donating == TRI_YES)
 		return verdict_step(STEP_KILL_WORKER, "%s", "");

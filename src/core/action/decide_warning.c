@@ -43,7 +43,7 @@ static const struct {
     [WARNING_HAZARD] = {"hazard", REASON_HARMFUL_SETTING, ROLE_UNKNOWN},
     [WARNING_COLOCATION] = {"colocation", REASON_ADDRESS_NOT_COLOCATED, ROLE_PRIMARY},
 };
-_Static_assert(ARRAY_LENGTH(kinds) == WARNING_COUNT, "every warning has a row");
+static_assert(countof(kinds) == WARNING_COUNT, "every warning has a row");
 
 const char *warning_name(enum warning warning)
 {
@@ -53,7 +53,7 @@ const char *warning_name(enum warning warning)
 void warnings_clear(struct warnings *warnings)
 {
 	for (size_t i = 0; i < WARNING_COUNT; i++)
-		str_set(&warnings->of[i], NULL);
+		str_set(&warnings->of[i], nullptr);
 }
 
 bool warning_rules_out(enum reason said, enum reason other)

@@ -34,14 +34,14 @@ static const struct {
     {"node", META "on_node", "node1"},
     {"clone_max", META "clone_max", "3"},
     {"interval", META "interval", "0"},
-    {"timeout", META "timeout", NULL},
+    {"timeout", META "timeout", nullptr},
     {"notify", META "notify", "true"},
-    {"notify_type", META "notify_type", NULL},
-    {"notify_operation", META "notify_operation", NULL},
-    {"notify_promote", META "notify_promote_uname", NULL},
-    {"notify_demote", META "notify_demote_uname", NULL},
-    {"notify_active", META "notify_active_uname", NULL},
-    {"notify_unpromoted", META "notify_unpromoted_uname", NULL},
+    {"notify_type", META "notify_type", nullptr},
+    {"notify_operation", META "notify_operation", nullptr},
+    {"notify_promote", META "notify_promote_uname", nullptr},
+    {"notify_demote", META "notify_demote_uname", nullptr},
+    {"notify_active", META "notify_active_uname", nullptr},
+    {"notify_unpromoted", META "notify_unpromoted_uname", nullptr},
     {"resource", "OCF_RESOURCE_INSTANCE", "db"},
     {"credentials", "OCF_RESKEY_credentials", "/etc/systole/credentials"},
 };
@@ -50,7 +50,7 @@ static void env_add(struct decision *decision, size_t *count, char *assignment)
 {
 	decision->env = mem_grow(decision->env, *count + 2, sizeof(*decision->env));
 	decision->env[(*count)++] = assignment;
-	decision->env[*count] = NULL;
+	decision->env[*count] = nullptr;
 }
 
 /* "key=value" as an assignment of an action's environment. NULL: it is none. */
@@ -58,11 +58,11 @@ static char *assignment_of(const char *word)
 {
 	const char *equals = strchr(word, '=');
 	if (!equals || equals == word)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *key = str_ndup(word, (size_t)(equals - word)), *value = str_dup(equals + 1);
 	for (char *c = value; *c; c++)
 		*c = *c == ',' ? ' ' : *c;
-	for (size_t i = 0; i < ARRAY_LENGTH(metas); i++)
+	for (size_t i = 0; i < countof(metas); i++)
 		if (str_equal(metas[i].word, key))
 			return str_printf("%s=%s", metas[i].variable, value);
 	return str_printf("OCF_RESKEY_%s=%s", key, value);
@@ -74,7 +74,7 @@ static int words_take(const char *text, struct decision *decision, struct error 
 	for (const char *at = text + strspn(text, " "); *at; at += strspn(at, " "), number++) {
 		size_t length = strcspn(at, " ");
 		_cleanup_free_ char *word = str_ndup(at, length);
-		char *assignment = number > 1 ? assignment_of(word) : NULL;
+		char *assignment = number > 1 ? assignment_of(word) : nullptr;
 		at += length;
 		if (number == 0)
 			str_set(&decision->name, word);
@@ -88,7 +88,7 @@ static int words_take(const char *text, struct decision *decision, struct error 
 	if (!decision->flavour)
 		return error_set(err, OCF_ERR_ARGS, "the line does not name its decision, such as \"monitor mariadb\"");
 	/* The first of a name counts. */
-	for (size_t i = 0; i < ARRAY_LENGTH(metas); i++)
+	for (size_t i = 0; i < countof(metas); i++)
 		if (metas[i].usual)
 			env_add(decision, &count, str_printf("%s=%s", metas[i].variable, metas[i].usual));
 	return 0;
@@ -102,7 +102,7 @@ int decision_parse(const char *text, struct decision *ret, struct error *err)
 		decision_clear(&decision);
 		return -1;
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(decisions); i++)
+	for (size_t i = 0; i < countof(decisions); i++)
 		if (str_equal(decisions[i].name, decision.name))
 			decision.decide = decisions[i].decide;
 	*ret = decision;
@@ -135,12 +135,12 @@ char *decision_format(decide_function *decide, const struct config *config, char
 	_cleanup_free_ char *instances = str_printf("%llu", (unsigned long long)config->instance.clone_max),
 			    *interval = str_printf("%llu", (unsigned long long)config->instance.interval_ms);
 	const char *const known[] = {config->instance.node, instances, interval};
-	for (size_t i = 0; i < ARRAY_LENGTH(decisions); i++)
+	for (size_t i = 0; i < countof(decisions); i++)
 		if (decisions[i].decide == decide)
 			strbuf_add(&out, decisions[i].name);
 	strbuf_add(&out, facts_flavour(facts) == GTID_FLAVOUR_MYSQL ? " mysql" : " mariadb");
-	for (size_t i = 0; i < ARRAY_LENGTH(metas); i++)
-		word_add(&out, metas[i].word, i < ARRAY_LENGTH(known) ? known[i] : env_get(env, metas[i].variable), metas[i].usual);
+	for (size_t i = 0; i < countof(metas); i++)
+		word_add(&out, metas[i].word, i < countof(known) ? known[i] : env_get(env, metas[i].variable), metas[i].usual);
 	for (size_t i = 0; i < param_count; i++) {
 		_cleanup_free_ char *name = str_printf("OCF_RESKEY_%s", param_table[i].name);
 		if (!str_equal(param_table[i].name, "credentials"))

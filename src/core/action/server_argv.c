@@ -18,7 +18,7 @@ static void argv_add(struct argv *argv, char *item)
 {
 	argv->items = mem_grow(argv->items, argv->count + 2, sizeof(*argv->items));
 	argv->items[argv->count++] = item;
-	argv->items[argv->count] = NULL;
+	argv->items[argv->count] = nullptr;
 }
 
 static void argv_add_words(struct argv *argv, const char *text)
@@ -35,9 +35,9 @@ static void argv_add_words(struct argv *argv, const char *text)
  * Systole's own must come after semi-sync. */
 static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
 {
-	static const char *const older[] = {"semisync_master.so", "semisync_slave.so", "auth_socket.so", NULL};
-	static const char *const newer[] = {"semisync_source.so", "semisync_replica.so", "mysql_clone.so", "auth_socket.so", NULL};
-	static const char *const mariadb[] = {NULL};
+	static const char *const older[] = {"semisync_master.so", "semisync_slave.so", "auth_socket.so", nullptr};
+	static const char *const newer[] = {"semisync_source.so", "semisync_replica.so", "mysql_clone.so", "auth_socket.so", nullptr};
+	static const char *const mariadb[] = {nullptr};
 	const char *const *plugin = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? mariadb : dialect->says_source ? newer : older;
 	for (; *plugin; plugin++)
 		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
@@ -135,8 +135,8 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 		argv_add(&argv, str_printf("--report-host=%s", config_address(config)));
 	/* To MySQL 8.0 and later a directory is no schema. */
 	static const char *const own[] = {OWN_COPY, OWN_REPLACED, OWN_DAMAGED, OWN_UNFINISHED, OWN_INITIALISED};
-	const char *ignore = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "dirs" : dialect->from.major == 5 ? "dir" : NULL;
-	for (size_t i = 0; ignore && i < ARRAY_LENGTH(own); i++)
+	const char *ignore = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "dirs" : dialect->from.major == 5 ? "dir" : nullptr;
+	for (size_t i = 0; ignore && i < countof(own); i++)
 		argv_add(&argv, str_printf("--ignore-db-%s=%s", ignore, own[i]));
 	/* Otherwise a node with older data passes over what it once wrote itself. MySQL 5.7 refuses this option beside log_slave_updates. */
 	if (as == LAUNCH_WITHOUT_GAP && dialect->says_source)
@@ -161,7 +161,7 @@ static bool is_incidental(const char *argument)
 					       "--expire_logs_days=",
 					       "--binlog_expire_logs_",
 					       "--ssl-"};
-	for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++)
+	for (size_t i = 0; i < countof(prefixes); i++)
 		if (str_starts(argument, prefixes[i]))
 			return true;
 	return false;

@@ -4,11 +4,11 @@
 #include "core/config/metadata.h"
 
 static const struct action_row actions[] = {
-    {"start", NULL, "20s", NULL, "adds the address to this node, and announces it to the network"},
-    {"stop", NULL, "20s", NULL, "removes the address"},
-    {"monitor", NULL, "20s", "10s", "checks that the address is here, its interface is up, and no other machine has it"},
-    {"validate-all", NULL, "20s", NULL, "checks the parameters; with OCF_CHECK_LEVEL=10 also this host"},
-    {"meta-data", NULL, "5s", NULL, "prints this description"},
+    {"start", nullptr, "20s", nullptr, "adds the address to this node, and announces it to the network"},
+    {"stop", nullptr, "20s", nullptr, "removes the address"},
+    {"monitor", nullptr, "20s", "10s", "checks that the address is here, its interface is up, and no other machine has it"},
+    {"validate-all", nullptr, "20s", nullptr, "checks the parameters; with OCF_CHECK_LEVEL=10 also this host"},
+    {"meta-data", nullptr, "5s", nullptr, "prints this description"},
 };
 
 const struct agent_about about_address = {
@@ -22,7 +22,7 @@ const struct agent_about about_address = {
     .params = address_params,
     .param_count = &address_param_count,
     .actions = actions,
-    .action_count = ARRAY_LENGTH(actions),
+    .action_count = countof(actions),
     .example = ".SH EXAMPLE\n.nf\npcs resource create vip ocf:systole:address ip=10.0.0.50 cidr_netmask=24 op monitor interval=5s\n.fi\n"
 	       ".SH EXIT STATUS\nAs the OCF Resource Agent API has it; 190 says that another machine has the address, too. "
 	       "The reason is in \\fBcrm_mon\\fR(8).\n.SH SEE ALSO\n\\fBpcs\\fR(8), \\fBcrm_mon\\fR(8), \\fBip\\-address\\fR(8)\n",

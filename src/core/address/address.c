@@ -47,7 +47,7 @@ bool ip_in(const struct ip *ip, const struct ip *net, unsigned int prefix)
 
 struct place address_place(const struct address_config *config, unsigned int link, const struct net_routes *routes)
 {
-	const struct net_route *best = NULL;
+	const struct net_route *best = nullptr;
 	for (size_t i = 0; i < routes->count; i++) {
 		const struct net_route *route = &routes->items[i];
 		if ((link && route->link != link) || !route->prefix || !ip_in(&config->ip, &route->to, route->prefix))
@@ -73,7 +73,7 @@ const struct net_address *address_find(const struct address_config *config, stru
 		if (address->link == place.link && address->prefix == place.prefix && ip_equal(&address->ip, &config->ip))
 			return address;
 	}
-	return NULL;
+	return nullptr;
 }
 
 struct ip address_broadcast(const struct address_config *config, struct place place, const struct net_addresses *addresses)

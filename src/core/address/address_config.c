@@ -132,7 +132,7 @@ const struct param address_params[] = {
      .shortdesc = "No effect",
      .longdesc = "The kernel has no cache of routes any more that could be flushed." NO_EFFECT},
 };
-const size_t address_param_count = ARRAY_LENGTH(address_params);
+const size_t address_param_count = countof(address_params);
 
 /* What IPaddr2 does beside moving an address, by the beginnings of its parameters. A value that switches it off is fine. */
 static const struct {
@@ -149,7 +149,7 @@ static int foreign_judge(const char *given, struct error *err)
 {
 	const char *value = strchr(given, '=');
 	bool on = true;
-	for (size_t i = 0; i < ARRAY_LENGTH(foreign); i++)
+	for (size_t i = 0; i < countof(foreign); i++)
 		if (str_starts(given, foreign[i].begins) && value && value[1] && !(parse_bool(value + 1, &on) && !on))
 			return error_set(err, OCF_ERR_CONFIGURED,
 					 "parameter %.*s is not supported: %s. If you need it, use ocf:heartbeat:IPaddr2",
@@ -175,7 +175,7 @@ static const struct param *param_named(const char *name)
 	for (size_t i = 0; i < address_param_count; i++)
 		if (strcmp(address_params[i].name, name) == 0)
 			return &address_params[i];
-	return NULL;
+	return nullptr;
 }
 
 /* "24", or "255.255.255.0", which IPaddr2 still takes. */
@@ -221,14 +221,14 @@ static int broadcast_take(struct address_config *config, struct error *err)
 /* IPaddr2 takes "eth0:label" there, too, and this label before the other. */
 static int nic_take(struct address_config *config, struct error *err)
 {
-	char *colon = config->nic ? strchr(config->nic, ':') : NULL;
+	char *colon = config->nic ? strchr(config->nic, ':') : nullptr;
 	if (colon) {
-		str_set(&config->iflabel, colon[1] ? colon + 1 : NULL);
+		str_set(&config->iflabel, colon[1] ? colon + 1 : nullptr);
 		*colon = '\0';
 	}
 	if (config->nic && (!*config->nic || strlen(config->nic) > 15 || strpbrk(config->nic, "/ "))) {
 		param_error(param_named("nic"), config->nic, "expected the name of an interface, such as eth0", err);
-		str_set(&config->nic, NULL);
+		str_set(&config->nic, nullptr);
 		return -1;
 	}
 	if (config->iflabel && config->nic && strlen(config->nic) + 1 + strlen(config->iflabel) > 15)
@@ -299,7 +299,7 @@ int address_config_load(char *const *env, bool lenient, struct address_config *r
 		return -1;
 	if (params_take(env, lenient, &config, err) || (!lenient && foreign_refuse(env, err)))
 		goto fail;
-	for (size_t i = 0; i < ARRAY_LENGTH(takes); i++)
+	for (size_t i = 0; i < countof(takes); i++)
 		if (takes[i](&config, err) && !lenient)
 			goto fail;
 	config.look_first = config.ip.length == 4 ? config.run_arping : !config.nodad;
@@ -314,6 +314,6 @@ void address_config_clear(struct address_config *config)
 {
 	for (size_t i = 0; i < address_param_count; i++)
 		if (address_params[i].type == PARAM_STRING)
-			str_set((char **)((char *)config + address_params[i].offset), NULL);
+			str_set((char **)((char *)config + address_params[i].offset), nullptr);
 	instance_clear(&config->instance);
 }

@@ -21,7 +21,7 @@ char *archiver_status_format(const struct archiver_status *status)
 bool archiver_status_parse(const char *text, struct archiver_status *ret)
 {
 	uint64_t numbers[6];
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+	for (size_t i = 0; i < countof(numbers); i++)
 		if (!text || !parse_digits(&text, &numbers[i]) || *text++ != ' ')
 			return false;
 	*ret = (struct archiver_status){.primary = numbers[0],

@@ -106,7 +106,7 @@ bool supply_wait_expires(struct supply_wait *wait, uint64_t piece, uint64_t now_
 
 bool transaction_replaces_tip(const struct binlog_gtid *gtid, uint64_t time_s, const struct piece *tip, uint64_t until_s)
 {
-	const char *dash = gtid->flavour == GTID_FLAVOUR_MARIADB ? strrchr(tip->last, '-') : NULL;
+	const char *dash = gtid->flavour == GTID_FLAVOUR_MARIADB ? strrchr(tip->last, '-') : nullptr;
 	uint64_t newest_s = tip->time_s > until_s ? tip->time_s : until_s;
 	if (!dash || number_or(dash + 1, 0) != gtid->sequence)
 		return false;

@@ -42,7 +42,7 @@ static void schema_drop_add(struct parser *parser)
 {
 	struct table *table = &effect_add(parser, EFFECT_DROP_SCHEMA)->table;
 	str_set(&table->schema, table->name);
-	str_set(&table->name, NULL);
+	str_set(&table->name, nullptr);
 }
 
 static void insert_parse(struct parser *parser)
@@ -142,7 +142,7 @@ static void alter_parse(struct parser *parser)
 	}
 	modifiers_skip(parser);
 	const char *table = parser->at, *converted = table;
-	_cleanup_(table_clear) struct table skipped = table_parse(&parser->at, NULL);
+	_cleanup_(table_clear) struct table skipped = table_parse(&parser->at, nullptr);
 	const char *engine = parser->at;
 	if (keywords_find(&engine, "ENGINE")) {
 		(void)keywords_skip(&engine, "=");
@@ -175,7 +175,7 @@ struct effects effects_parse(const char *text, const char *schema)
 		(void)keywords_find(&parser.at, "FOR");
 	else if (next_is(&parser, "WITH") && keywords_find(&parser.at, "UPDATE DELETE"))
 		parser.at -= strlen("UPDATE");
-	for (size_t i = 0; i < ARRAY_LENGTH(statements); i++)
+	for (size_t i = 0; i < countof(statements); i++)
 		if (next_is(&parser, statements[i].verbs)) {
 			statements[i].parse(&parser);
 			break;
@@ -196,7 +196,7 @@ char *statement_text(const struct binlog_event *event, const char **ret_schema)
 	const char *bytes;
 	size_t length;
 	if (!binlog_statement(event, &bytes, &length, ret_schema))
-		return NULL;
+		return nullptr;
 	char *text = mem_alloc(length + 1);
 	for (size_t i = 0; i < length; i++)
 		text[i] = bytes[i] ? bytes[i] : ' ';

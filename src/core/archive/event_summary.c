@@ -35,8 +35,8 @@ char *printable_line(const char *text, size_t length)
 static char *table_event_summary(const struct binlog_event *event)
 {
 	struct table_map table;
-	_cleanup_free_ char *text = table_map_read(event, &table) ? str_printf("changes rows of %s.%s", table.schema, table.name) : NULL;
-	return text ? printable_line(text, strlen(text)) : NULL;
+	_cleanup_free_ char *text = table_map_read(event, &table) ? str_printf("changes rows of %s.%s", table.schema, table.name) : nullptr;
+	return text ? printable_line(text, strlen(text)) : nullptr;
 }
 
 /* Returns how many bytes of a statement precede a possible password, at most 4 * SUMMARY_MAX. MariaDB logs one as typed. After a name such
@@ -68,7 +68,7 @@ char *event_summary(const struct binlog_event *event)
 		return str_dup("(compressed)");
 	if ((!event_annotates(event) && !binlog_statement(event, &text, &length, &schema)) ||
 	    (length == strlen("BEGIN") && starts_with_word(text, length, "BEGIN")))
-		return NULL;
+		return nullptr;
 	size_t shown = length_before_secret(text, length);
 	_cleanup_free_ char *line = printable_line(text, shown), *in = printable_line(schema, strlen(schema));
 	return str_printf("%s%s%s%s", in, *in ? "> " : "", line, shown < length && !strstr(line, " ...") ? "..." : "");
@@ -76,7 +76,7 @@ char *event_summary(const struct binlog_event *event)
 
 void event_summary_add(const struct binlog_event *event, struct strbuf *words)
 {
-	_cleanup_free_ char *more = words->length < SUMMARY_MAX ? event_summary(event) : NULL;
+	_cleanup_free_ char *more = words->length < SUMMARY_MAX ? event_summary(event) : nullptr;
 	if (!more)
 		return;
 	if (!words->length) {

@@ -110,7 +110,7 @@ static const struct table *kept_table(const struct omissions *omissions, const s
 		if (!volatile_rows && !omissions_have(omissions, OMISSION_NAMED, table->schema, table->name))
 			return table;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Tells whether a statement's result depends on an omission. The server skips the whole statement if it changes a named one. */
@@ -145,13 +145,13 @@ const struct omission *omissions_follow(struct omissions *omissions, const char 
 	_cleanup_(effects_clear) struct effects effects = effects_parse(text, schema);
 	if (effects.count && effects.items[0].kind == EFFECT_DEFINE) {
 		(void)omissions_define(omissions, effects.items[0].table.schema, effects.items[0].table.name, text);
-		return NULL;
+		return nullptr;
 	}
 	const struct table *kept = kept_table(omissions, &effects);
-	const struct omission *cause = NULL;
+	const struct omission *cause = nullptr;
 	for (size_t i = 0; kept && !cause && i < omissions->count; i++) {
 		const struct omission *base = &omissions->items[omissions->items[i].base];
-		cause = base->kind && depends_on(&omissions->items[i], &effects, text, schema) ? base : NULL;
+		cause = base->kind && depends_on(&omissions->items[i], &effects, text, schema) ? base : nullptr;
 	}
 	for (size_t c = 0; c < effects.count; c++)
 		for (size_t i = 0; i < omissions->count; i++) {

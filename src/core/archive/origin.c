@@ -24,7 +24,7 @@ const char *origin_words(enum origin origin)
 
 enum origin origin_parse(const char *name)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(origins); i++)
+	for (size_t i = 0; i < countof(origins); i++)
 		if (str_equal(origins[i].name, name))
 			return (enum origin)i;
 	return ORIGIN_FIRST;

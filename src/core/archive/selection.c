@@ -132,7 +132,7 @@ struct selection selection_parse(const char *text)
 	for (const char *at = text; *at; at += strspn(at, ",")) {
 		_cleanup_free_ char *word = str_ndup(at, strcspn(at, ","));
 		at += strlen(word);
-		_cleanup_(table_clear) struct table table = table_typed(word, NULL);
+		_cleanup_(table_clear) struct table table = table_typed(word, nullptr);
 		selection_skip(&selection, table.schema, table.name);
 	}
 	return selection;

@@ -117,8 +117,8 @@ struct table table_typed(const char *text, const char *schema)
 
 void table_clear(struct table *table)
 {
-	str_set(&table->schema, NULL);
-	str_set(&table->name, NULL);
+	str_set(&table->schema, nullptr);
+	str_set(&table->name, nullptr);
 }
 
 /* Compares a typed name with a table. People leave out the quotes, so any dot of an unquoted name may be the one behind the schema. */
@@ -126,7 +126,7 @@ bool table_matches(const struct table *table, const char *typed)
 {
 	const char *schema = table->schema, *name = table->name;
 	if (has_quotes(typed)) {
-		_cleanup_(table_clear) struct table wanted = table_parse(&typed, NULL);
+		_cleanup_(table_clear) struct table wanted = table_parse(&typed, nullptr);
 		if (!wanted.schema)
 			return !strcasecmp(wanted.name, name ? name : schema);
 		return !strcasecmp(wanted.schema, schema) && (!name || !strcasecmp(wanted.name, name));

@@ -60,7 +60,7 @@ static bool identity_split(struct backup *backup)
 
 static enum backup_form form_parse(const char *name)
 {
-	for (size_t i = 1; i < ARRAY_LENGTH(forms); i++)
+	for (size_t i = 1; i < countof(forms); i++)
 		if (str_equal(forms[i], name))
 			return (enum backup_form)i;
 	return BACKUP_UNKNOWN;
@@ -127,10 +127,10 @@ char *backup_line_read(const uint8_t *bytes, size_t size, bool compressed)
 	_cleanup_strbuf_ struct strbuf written = {0};
 	size_t from = compressed ? BACKUP_FRAME_BYTES : 0;
 	if (size <= from)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *line = str_ndup((const char *)bytes + from, size - from - 1);
 	backup_line_add(&written, line, compressed);
-	return written.length == size && memcmp(written.text, bytes, size) == 0 ? str_dup(line) : NULL;
+	return written.length == size && memcmp(written.text, bytes, size) == 0 ? str_dup(line) : nullptr;
 }
 
 bool backup_head(const uint8_t *bytes, size_t size, struct backup *ret)
@@ -139,7 +139,7 @@ bool backup_head(const uint8_t *bytes, size_t size, struct backup *ret)
 		return false;
 	bool framed = *bytes == *SKIPPABLE_FRAME;
 	const uint8_t *newline = memchr(bytes + BACKUP_FRAME_BYTES, '\n', (size < BACKUP_LINE_MAX ? size : BACKUP_LINE_MAX) - BACKUP_FRAME_BYTES);
-	_cleanup_free_ char *line = newline ? backup_line_read(bytes, (size_t)(newline + 1 - bytes), framed) : NULL;
+	_cleanup_free_ char *line = newline ? backup_line_read(bytes, (size_t)(newline + 1 - bytes), framed) : nullptr;
 	if (!line || !backup_parse(line, ret))
 		return false;
 	/* The sum is that of the line as it is written, so nothing else may stand there. */
@@ -153,7 +153,7 @@ bool backup_tail(const uint8_t *bytes, size_t size, struct backup_end *ret)
 	/* A zero precedes the line: of the length that ends the data, or of the frame's length. */
 	while (from > 0 && bytes[from - 1] && size - from < BACKUP_END_MAX)
 		from--;
-	_cleanup_free_ char *line = size ? backup_line_read(bytes + from, size - from, false) : NULL;
+	_cleanup_free_ char *line = size ? backup_line_read(bytes + from, size - from, false) : nullptr;
 	return line && backup_end_parse(line, ret);
 }
 

@@ -59,7 +59,7 @@ static char *masked_copy(const char *definition)
 		const char *begin = at;
 		if (!take_quoted(&at, *at)) {
 			free(masked);
-			return NULL;
+			return nullptr;
 		}
 		memset(masked + (begin - definition) + 1, '_', (size_t)(at - begin) - 2);
 	}

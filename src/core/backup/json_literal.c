@@ -61,10 +61,10 @@ static const char *temporal_type(const char *text, size_t length)
 	    {"99:99:99.999999", "TIME(6)"},  {"999:99:99.999999", "TIME(6)"},
 	    {"-99:99:99.999999", "TIME(6)"}, {"-999:99:99.999999", "TIME(6)"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(shapes); i++)
+	for (size_t i = 0; i < countof(shapes); i++)
 		if (has_shape(text, length, shapes[i].shape))
 			return shapes[i].type;
-	return NULL;
+	return nullptr;
 }
 
 /* Appends a call of a function, whose first argument is this text. */
@@ -99,7 +99,7 @@ static void number_add(struct strbuf *out, struct token token)
 
 static void scalar_add(struct strbuf *out, struct token token)
 {
-	const char *type = *token.text == '"' ? temporal_type(token.text + 1, token.length - 2) : NULL;
+	const char *type = *token.text == '"' ? temporal_type(token.text + 1, token.length - 2) : nullptr;
 	if (type)
 		strbuf_addf(out, "CAST('%.*s' AS %s)", (int)token.length - 2, token.text + 1, type);
 	else if (is_number(token))

@@ -23,7 +23,7 @@ static const struct store_limit {
     {"azureblob", "chunk_size", "AZUREBLOB_CHUNK_SIZE", 50000, 4, 4000, "AZUREBLOB_UPLOAD_CONCURRENCY", 16},
     {"b2", "chunk_size", "B2_CHUNK_SIZE", 10000, 96, 4700, "B2_UPLOAD_CONCURRENCY", 4},
     {"oracleobjectstorage", "chunk_size", "OOS_CHUNK_SIZE", 10000, 5, 5000, "OOS_UPLOAD_CONCURRENCY", 10},
-    {"azurefiles", "max_stream_size", "AZUREFILES_MAX_STREAM_SIZE", 1, 10 << 10, 4 << 20, NULL, 0},
+    {"azurefiles", "max_stream_size", "AZUREFILES_MAX_STREAM_SIZE", 1, 10 << 10, 4 << 20, nullptr, 0},
 };
 
 /* Returns an option of the remote that a path begins with, or NULL. The caller frees. */
@@ -33,12 +33,12 @@ static char *option_get(const char *dump, const char *path, const char *option)
 			    *key = str_printf("\n        \"%s\": \"", option);
 	const char *section = strstr(dump, heading);
 	if (!section)
-		return NULL;
+		return nullptr;
 	const char *end = strstr(section, "\n    }"), *value = strstr(section, key);
 	if (!end || !value || value > end)
-		return NULL;
+		return nullptr;
 	value += strlen(key);
-	return *value == '"' ? NULL : str_ndup(value, strcspn(value, "\""));
+	return *value == '"' ? nullptr : str_ndup(value, strcspn(value, "\""));
 }
 
 /* Returns the path on the store itself, below the remotes that wrap it. With `types`, it follows only those. The caller frees. */
@@ -85,12 +85,12 @@ static uint64_t size_mb(const char *text)
 
 char *rclone_config_for_stream(const char *dump, const char *path, uint64_t bytes, char **ret_advice)
 {
-	_cleanup_free_ char *store = store_path(dump, path, NULL), *type = option_get(dump, store, "type"),
+	_cleanup_free_ char *store = store_path(dump, path, nullptr), *type = option_get(dump, store, "type"),
 			    *concurrency = option_get(dump, store, "upload_concurrency"), *upstreams = option_get(dump, store, "upstreams");
 	struct strbuf variables = {0};
 	bool known = type && !upstreams;
-	*ret_advice = NULL;
-	for (const struct store_limit *limit = limits; limit < limits + ARRAY_LENGTH(limits); limit++) {
+	*ret_advice = nullptr;
+	for (const struct store_limit *limit = limits; limit < limits + countof(limits); limit++) {
 		if (known && !str_equal(type, limit->type))
 			continue;
 		_cleanup_free_ char *own = option_get(dump, store, limit->option);

@@ -29,17 +29,17 @@ static const struct kind {
 	const char *types; /* values of data_type, with blanks between them */
 	const char *reading, *checksum;
 } kinds[] = {
-    [COLUMN_PRINTED] = {NULL, COLUMN, "CRC32(" COLUMN ")"},
+    [COLUMN_PRINTED] = {nullptr, COLUMN, "CRC32(" COLUMN ")"},
     [COLUMN_BYTES] = {"char varchar tinytext text mediumtext longtext binary varbinary tinyblob blob mediumblob longblob bit vector "
 		      "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection geomcollection",
 		      COLUMN, "CRC32(" COLUMN ")"},
     [COLUMN_REAL] = {"float double", REAL_READING, "CRC32(" REAL_READING ")"},
     [COLUMN_MEMBERS] = {"enum set", "CAST(" COLUMN " AS UNSIGNED)", "CRC32(" COLUMN ") + CRC32(CAST(" COLUMN " AS UNSIGNED))"},
     [COLUMN_TIMESTAMP] = {"timestamp", COLUMN, "IF(" COLUMN " IS NULL, NULL, CRC32(IFNULL(UNIX_TIMESTAMP(" COLUMN "), 0)))"},
-    [COLUMN_SHORT_YEAR] = {NULL, "YEAR(" COLUMN ")", "CRC32(YEAR(" COLUMN "))"},
+    [COLUMN_SHORT_YEAR] = {nullptr, "YEAR(" COLUMN ")", "CRC32(YEAR(" COLUMN "))"},
     [COLUMN_JSON] = {"json", JSON_READING, "CRC32(" COLUMN ") + " JSON_IS_TYPED},
 };
-_Static_assert(ARRAY_LENGTH(kinds) == COLUMN_KIND_COUNT, "each kind of column has a row");
+static_assert(countof(kinds) == COLUMN_KIND_COUNT, "each kind of column has a row");
 
 enum column_kind column_kind_of(const char *data_type, const char *column_type)
 {
@@ -53,7 +53,7 @@ enum column_kind column_kind_of(const char *data_type, const char *column_type)
 
 static char *expression_for(const char *expression, const char *column)
 {
-	return statement_render(expression, &(struct statement_arg){.name = "column", .text = column}, 1, NULL, NULL);
+	return statement_render(expression, &(struct statement_arg){.name = "column", .text = column}, 1, nullptr, nullptr);
 }
 
 char *column_reading(enum column_kind kind, const char *column)
@@ -142,13 +142,13 @@ char *column_default_correction(enum column_kind kind, const char *value, size_t
 	if (value && kind == COLUMN_REAL && real_of(value, length, &number)) {
 		bool is_small = number > -PRINTED_WHOLE_BELOW && number < PRINTED_WHOLE_BELOW;
 		bool prints_whole = is_small && number == (double)(int)number;
-		return prints_whole ? NULL : str_printf("%.17e", number);
+		return prints_whole ? nullptr : str_printf("%.17e", number);
 	}
 	bool is_ascii = true;
 	for (size_t i = 0; value && i < length; i++)
 		is_ascii &= (unsigned char)value[i] < 0x80;
 	if (kind != COLUMN_BYTES || is_ascii)
-		return NULL;
+		return nullptr;
 	/* In hexadecimal, because MariaDB keeps the default of a TEXT column as the text of its expression. */
 	strbuf_add(&literal, "X'");
 	for (size_t i = 0; i < length; i++)
@@ -160,9 +160,9 @@ char *column_default_correction(enum column_kind kind, const char *value, size_t
 /* Returns the first argument of the first call that begins with `opening`, or NULL. The caller frees. */
 static char *first_argument(const char *expression, const char *opening)
 {
-	const char *call = expression ? strcasestr(expression, opening) : NULL;
+	const char *call = expression ? strcasestr(expression, opening) : nullptr;
 	if (!call)
-		return NULL;
+		return nullptr;
 	const char *begin = call + strlen(opening);
 	size_t depth = 0;
 	bool in_name = false;
@@ -172,13 +172,13 @@ static char *first_argument(const char *expression, const char *opening)
 		if (in_name)
 			continue;
 		if (depth == 0 && (*at == ')' || *at == ','))
-			return at > begin ? str_ndup(begin, (size_t)(at - begin)) : NULL;
+			return at > begin ? str_ndup(begin, (size_t)(at - begin)) : nullptr;
 		if (*at == '(')
 			depth++;
 		else if (*at == ')')
 			depth--;
 	}
-	return NULL;
+	return nullptr;
 }
 
 char *generated_moment(const char *expression)
@@ -186,5 +186,5 @@ char *generated_moment(const char *expression)
 	_cleanup_free_ char *seconds = first_argument(expression, "from_unixtime("), *local = first_argument(expression, "unix_timestamp(");
 	if (seconds)
 		return str_printf("FROM_UNIXTIME(%s)", seconds);
-	return local ? str_printf("CONVERT_TZ(%s, @@GLOBAL.time_zone, '+00:00')", local) : NULL;
+	return local ? str_printf("CONVERT_TZ(%s, @@GLOBAL.time_zone, '+00:00')", local) : nullptr;
 }

@@ -23,7 +23,7 @@ static bool checksum_holds(const struct event *event)
 	memcpy(header, event->bytes, sizeof(header));
 	if (event->type == EVENT_DESCRIPTION)
 		header[17] &= (uint8_t)~IN_USE;
-	uLong sum = crc32(crc32(0, NULL, 0), header, HEADER_BYTES);
+	uLong sum = crc32(crc32(0, nullptr, 0), header, HEADER_BYTES);
 	sum = crc32(sum, event->bytes + HEADER_BYTES, (uInt)(event->length - HEADER_BYTES - CHECKSUM_BYTES));
 	return sum == number(event->bytes + event->length - CHECKSUM_BYTES, CHECKSUM_BYTES);
 }
@@ -121,7 +121,7 @@ static bool skip_variable(unsigned int code, const uint8_t **at, const uint8_t *
 	case VARIABLE_SCHEMAS:
 		return skip_schemas(at, end);
 	}
-	return code < ARRAY_LENGTH(bytes) && bytes[code] && skip(at, end, bytes[code]);
+	return code < countof(bytes) && bytes[code] && skip(at, end, bytes[code]);
 }
 
 /* MySQL 8 undoes a definition, too, that was prepared and that the binary log does not have; but not of every engine, nor of every kind. */
@@ -175,7 +175,7 @@ static bool is_harmless(const struct event *event)
 		return false;
 	const char *bytes = query_text(event, &length);
 	_cleanup_free_ char *text = str_ndup(bytes, length < 1024 ? length : 1024);
-	for (size_t i = 0; i < ARRAY_LENGTH(statements); i++) {
+	for (size_t i = 0; i < countof(statements); i++) {
 		const char *at = text;
 		const char *const *word = statements[i];
 		while (*word && word_skip(&at, *word))
@@ -281,7 +281,7 @@ static enum binlog_end file_begin(struct binlog *binlog, const uint8_t *bytes, s
 	if (size < MAGIC_BYTES || memcmp(bytes, magic, MAGIC_BYTES) != 0)
 		return BINLOG_FOREIGN;
 	binlog->checksums = false;
-	binlog->previous = NULL;
+	binlog->previous = nullptr;
 	return BINLOG_WHOLE;
 }
 

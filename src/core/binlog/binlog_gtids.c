@@ -53,7 +53,7 @@ static const uint8_t *tagged_read(const uint8_t *body, size_t length, struct bin
 	}
 	if (!read || !field_is(&at, end, 2) || !varying_read(&at, end, &value) || (value & 1) || !field_is(&at, end, 3) ||
 	    !tag_read(&at, end, gtid.tag))
-		return NULL;
+		return nullptr;
 	gtid.sequence = value >> 1;
 	*ret = gtid;
 	return at;
@@ -61,7 +61,7 @@ static const uint8_t *tagged_read(const uint8_t *body, size_t length, struct bin
 
 bool binlog_tagged_read(const uint8_t *body, size_t length, struct binlog_gtid *ret)
 {
-	return tagged_read(body, length, ret) != NULL;
+	return tagged_read(body, length, ret) != nullptr;
 }
 
 /* Reads the microseconds of this server's commit, and those of the original one, which follow if they differ. */
@@ -75,7 +75,7 @@ uint64_t binlog_commit_time(unsigned int type, const uint8_t *body, size_t lengt
 		value = (micros & more) && length >= TIME_AT + 2 * TIME_BYTES ? number(body + TIME_AT + TIME_BYTES, TIME_BYTES) : 0;
 		micros = value ? value : micros & ~more;
 	}
-	const uint8_t *at = type == EVENT_MYSQL_TAGGED ? tagged_read(body, length, &(struct binlog_gtid){0}) : NULL;
+	const uint8_t *at = type == EVENT_MYSQL_TAGGED ? tagged_read(body, length, &(struct binlog_gtid){0}) : nullptr;
 	while (at && varying_read(&at, body + length, &id) && id <= FIELD_ORIGINAL && varying_read(&at, body + length, &value))
 		micros = id >= FIELD_IMMEDIATE && value ? value : micros;
 	return micros / 1000000;
@@ -126,27 +126,27 @@ static struct gtid_set *mysql_previous(const struct binlog *binlog)
 {
 	_cleanup_strbuf_ struct strbuf text = {0};
 	if (binlog->previous_length < 8)
-		return NULL;
+		return nullptr;
 	const uint8_t *at = binlog->previous, *end = at + binlog->previous_length;
 	bool tagged = at[7] == 1;
 	uint64_t servers = tagged ? number(at + 1, 6) : number(at, 8);
 	for (at += 8; servers > 0; servers--) {
 		char uuid[37], tag[33] = "";
 		if (end - at < 16)
-			return NULL;
+			return nullptr;
 		uuid_format(at, uuid);
 		at += 16;
 		if ((tagged && !tag_read(&at, end, tag)) || end - at < 8)
-			return NULL;
+			return nullptr;
 		uint64_t intervals = number(at, 8);
 		at += 8;
 		if (intervals > (uint64_t)(end - at) / 16)
-			return NULL;
+			return nullptr;
 		strbuf_addf(&text, "%s%s%s%s", text.length ? "," : "", uuid, *tag ? ":" : "", tag);
 		for (; intervals > 0; intervals--, at += 16)
 			strbuf_addf(&text, ":%llu-%llu", (unsigned long long)number(at, 8), (unsigned long long)number(at + 8, 8) - 1);
 	}
-	return at == end ? gtid_set_parse(GTID_FLAVOUR_MYSQL, text.text ? text.text : "") : NULL;
+	return at == end ? gtid_set_parse(GTID_FLAVOUR_MYSQL, text.text ? text.text : "") : nullptr;
 }
 
 /* Number of entries 4, of which the highest four bits are flags; of each: domain 4, server 4, sequence 8. */
@@ -155,7 +155,7 @@ static struct gtid_set *mariadb_previous(const struct binlog *binlog)
 	_cleanup_strbuf_ struct strbuf text = {0};
 	uint64_t count = binlog->previous_length < 4 ? 0 : number(binlog->previous, 4) & 0xfffffff;
 	if (binlog->previous_length < 4 || count > (binlog->previous_length - 4) / 16)
-		return NULL;
+		return nullptr;
 	for (const uint8_t *at = binlog->previous + 4; count > 0; count--, at += 16)
 		strbuf_addf(&text, "%s%llu-%llu-%llu", text.length ? "," : "", (unsigned long long)number(at, 4),
 			    (unsigned long long)number(at + 4, 4), (unsigned long long)number(at + 8, 8));
@@ -165,6 +165,6 @@ static struct gtid_set *mariadb_previous(const struct binlog *binlog)
 struct gtid_set *binlog_previous(const struct binlog *binlog)
 {
 	if (!binlog->previous)
-		return NULL;
+		return nullptr;
 	return binlog->previous_flavour == GTID_FLAVOUR_MARIADB ? mariadb_previous(binlog) : mysql_previous(binlog);
 }

@@ -36,7 +36,7 @@ static bool gtid_take(struct binlog *binlog, uint64_t offset, const char *info)
 /* Tells whether a statement is COMMIT or ROLLBACK. The server lists it behind some settings of its session: "set unique_checks=1; COMMIT". */
 static bool statement_ends(const char *info)
 {
-	const char *settings_end = str_starts(info, "set ") ? strchr(info, ';') : NULL;
+	const char *settings_end = str_starts(info, "set ") ? strchr(info, ';') : nullptr;
 	const char *statement = settings_end ? settings_end + 1 + strspn(settings_end + 1, " ") : info;
 	return str_equal(statement, "COMMIT") || str_equal(statement, "ROLLBACK");
 }

@@ -17,7 +17,7 @@ static const struct gtid_algebra *algebra_of(enum gtid_flavour flavour)
 	case GTID_FLAVOUR_UNKNOWN:
 		break;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static bool comparable(const struct gtid_set *a, const struct gtid_set *b)
@@ -39,11 +39,11 @@ struct gtid_set *gtid_set_parse(enum gtid_flavour flavour, const char *text)
 	struct gtid_set *set;
 
 	if (!algebra || !text || strnlen(text, GTID_TEXT_MAX + 1) > GTID_TEXT_MAX)
-		return NULL;
+		return nullptr;
 	set = set_new(algebra);
 	if (!algebra->parse(set, text)) {
 		gtid_set_free(set);
-		return NULL;
+		return nullptr;
 	}
 	return set;
 }
@@ -58,7 +58,7 @@ void gtid_set_free(struct gtid_set *set)
 void gtid_set_freep(struct gtid_set **set)
 {
 	gtid_set_free(*set);
-	*set = NULL;
+	*set = nullptr;
 }
 
 bool gtid_set_add(struct gtid_set *set, const struct gtid_set *other)
@@ -75,7 +75,7 @@ struct gtid_set *gtid_set_copy(const struct gtid_set *set)
 	struct gtid_set *copy;
 
 	if (!set)
-		return NULL;
+		return nullptr;
 	copy = set_new(set->algebra);
 	gtid_set_add(copy, set);
 	return copy;
@@ -123,7 +123,7 @@ char *gtid_set_missing(const struct gtid_set *a, const struct gtid_set *b)
 	struct strbuf text = {0};
 
 	if (!comparable(a, b))
-		return NULL;
+		return nullptr;
 	a->algebra->missing(a, b, &text);
 	return strbuf_take(&text);
 }
@@ -143,7 +143,7 @@ char *gtid_set_format(const struct gtid_set *set)
 	struct strbuf text = {0};
 
 	if (!set)
-		return NULL;
+		return nullptr;
 	set->algebra->format(set, &text);
 	return strbuf_take(&text);
 }
@@ -153,7 +153,7 @@ char *gtid_set_position(const struct gtid_set *set)
 	_cleanup_strbuf_ struct strbuf text = {0};
 
 	if (!set || !set->algebra->position(set, &text))
-		return NULL;
+		return nullptr;
 	return strbuf_take(&text);
 }
 

@@ -22,7 +22,7 @@ static void ends_normalise(struct gtid_set *set)
 	qsort(set->ends, set->count, sizeof(*set->ends), end_order);
 	for (size_t i = 0; i < set->count; i++) {
 		const struct gtid_end *end = &set->ends[i];
-		struct gtid_end *last = kept ? &set->ends[kept - 1] : NULL;
+		struct gtid_end *last = kept ? &set->ends[kept - 1] : nullptr;
 
 		if (!last || end_order(last, end) != 0)
 			set->ends[kept++] = *end;
@@ -90,7 +90,7 @@ static void mariadb_add(struct gtid_set *set, const struct gtid_set *other)
 
 static bool end_held(const struct gtid_set *set, const struct gtid_end *end)
 {
-	const struct gtid_end *own = NULL;
+	const struct gtid_end *own = nullptr;
 
 	if (set->count > 0)
 		own = bsearch(end, set->ends, set->count, sizeof(*set->ends), end_order);

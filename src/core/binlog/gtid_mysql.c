@@ -52,7 +52,7 @@ static void runs_normalise(struct gtid_set *set)
 		qsort(set->runs, set->count, sizeof(*set->runs), run_order);
 	for (size_t i = 0; i < set->count; i++) {
 		const struct gtid_run *run = &set->runs[i];
-		struct gtid_run *last = kept ? &set->runs[kept - 1] : NULL;
+		struct gtid_run *last = kept ? &set->runs[kept - 1] : nullptr;
 
 		if (!last || origin_order(&last->origin, &run->origin) != 0 || run->first > last->last + 1)
 			set->runs[kept++] = *run;
@@ -188,14 +188,14 @@ static struct gtid_run *run_find(const struct gtid_set *set, const struct gtid_o
 {
 	const struct gtid_run one = {.origin = *origin, .first = number, .last = number};
 
-	return set->count ? bsearch(&one, set->runs, set->count, sizeof(one), run_side_of) : NULL;
+	return set->count ? bsearch(&one, set->runs, set->count, sizeof(one), run_side_of) : nullptr;
 }
 
 /* Adds a single transaction without sorting, if it only makes a run longer. An old cluster has hundreds of runs, and the archiver adds
  * every transaction. */
 static bool run_extend(struct gtid_set *set, const struct gtid_run *next)
 {
-	struct gtid_run *run = next->first == next->last ? run_find(set, &next->origin, next->first - 1) : NULL;
+	struct gtid_run *run = next->first == next->last ? run_find(set, &next->origin, next->first - 1) : nullptr;
 
 	if (!run || run_find(set, &next->origin, next->first + 1))
 		return false;
@@ -223,7 +223,7 @@ static bool piece_missing(struct gtid_run *rest, const struct gtid_set *b, size_
 
 		while (*next < b->count && run_side(&b->runs[*next], rest) < 0)
 			++*next;
-		held = *next < b->count && run_side(&b->runs[*next], rest) == 0 ? &b->runs[*next] : NULL;
+		held = *next < b->count && run_side(&b->runs[*next], rest) == 0 ? &b->runs[*next] : nullptr;
 		if (held && held->first <= rest->first) {
 			rest->first = held->last + 1;
 			continue;
@@ -276,7 +276,7 @@ static void mysql_missing(const struct gtid_set *a, const struct gtid_set *b, st
 		struct gtid_run rest = a->runs[i];
 
 		while (piece_missing(&rest, b, &next, &piece)) {
-			run_format(&piece, any ? &before : NULL, text);
+			run_format(&piece, any ? &before : nullptr, text);
 			before = piece;
 			any = true;
 		}
@@ -301,7 +301,7 @@ static uint64_t mysql_missing_count(const struct gtid_set *a, const struct gtid_
 static void mysql_format(const struct gtid_set *set, struct strbuf *text)
 {
 	for (size_t i = 0; i < set->count; i++)
-		run_format(&set->runs[i], i ? &set->runs[i - 1] : NULL, text);
+		run_format(&set->runs[i], i ? &set->runs[i - 1] : nullptr, text);
 }
 
 static bool mysql_position(const struct gtid_set *set, struct strbuf *text)

@@ -1,8 +1,6 @@
 /* gtid_private.h - what the two kinds of GTID sets must know how to do; gtid.c chooses between them. */
-#ifndef SYSTOLE_CORE_GTID_PRIVATE_H
-#define SYSTOLE_CORE_GTID_PRIVATE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -66,5 +64,3 @@ bool gtid_number_read(const char **text, uint64_t max, uint64_t *ret_number);
 bool gtid_separator_read(const char **text, bool *ret_more);
 
 void gtid_blanks_skip(const char **text);
-
-#endif

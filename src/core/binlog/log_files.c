@@ -11,18 +11,18 @@ static char *value_of(const char *help, const char *option)
 	_cleanup_free_ char *head = str_printf("\n%s ", option);
 	const char *row = strstr(help, head);
 	if (!row)
-		return NULL;
+		return nullptr;
 	const char *value = row + strlen(head);
 	value += strspn(value, " ");
 	size_t length = strcspn(value, "\n");
-	return length && !str_starts(value, "(No default value)") ? str_ndup(value, length) : NULL;
+	return length && !str_starts(value, "(No default value)") ? str_ndup(value, length) : nullptr;
 }
 
 /* Returns the name that an index has of its own, or NULL. From 8.0 on, MySQL prints one also where no option has given it: that of the
  * file beside the log, without its directory. */
 static char *index_name(const struct log_owner *server, const char *help, const char *option, bool named)
 {
-	return named || server->flavour != GTID_FLAVOUR_MYSQL ? value_of(help, option) : NULL;
+	return named || server->flavour != GTID_FLAVOUR_MYSQL ? value_of(help, option) : nullptr;
 }
 
 /* Returns where the extension of a file's name begins, or its end. For the servers that is the name's first dot. */
@@ -58,7 +58,7 @@ bool log_files_parse(const struct log_owner *server, const char *help, struct lo
 	if (!binlog || !relay)
 		return false;
 	/* MySQL drops the last extension of the relay log's index, and only of that. */
-	char *last_dot = relay_index ? strrchr(relay_index, '.') : NULL;
+	char *last_dot = relay_index ? strrchr(relay_index, '.') : nullptr;
 	if (server->flavour == GTID_FLAVOUR_MYSQL && last_dot && !strchr(last_dot, '/'))
 		*last_dot = '\0';
 	*ret = (struct log_files){.binlog_index = index_path(server->datadir, binlog, binlog_index),

@@ -11,7 +11,7 @@ enum {
 static const uint8_t *take(const uint8_t **at, const uint8_t *end, uint64_t count)
 {
 	if (count > (uint64_t)(end - *at))
-		return NULL;
+		return nullptr;
 	*at += count;
 	return *at - count;
 }
@@ -28,8 +28,8 @@ bool packed_read(const uint8_t **at, const uint8_t *end, uint64_t *ret)
 
 static const char *name_take(const uint8_t **at, const uint8_t *end)
 {
-	const uint8_t *length = take(at, end, 1), *name = length && *length ? take(at, end, *length + 1u) : NULL;
-	return name && !name[*length] ? (const char *)name : NULL;
+	const uint8_t *length = take(at, end, 1), *name = length && *length ? take(at, end, *length + 1u) : nullptr;
+	return name && !name[*length] ? (const char *)name : nullptr;
 }
 
 bool table_map_read(const struct binlog_event *event, struct table_map *ret)
@@ -151,7 +151,7 @@ static bool image_read(const struct table_map *table, const uint8_t *present, co
 	size_t count = 0;
 	for (size_t i = 0; i < table->columns; i++)
 		count += bit_is_set(present, i);
-	const uint8_t *nulls = count ? take(at, end, (count + 7) / 8) : NULL;
+	const uint8_t *nulls = count ? take(at, end, (count + 7) / 8) : nullptr;
 	for (size_t i = 0, seen = 0, keyed = 0; nulls && i < table->columns; i++) {
 		const struct column_type *type = &column_types[table->types[i]];
 		const uint8_t *metadata = take(&next, table->metadata + table->metadata_length, type->metadata_bytes), *value = *at;
@@ -167,7 +167,7 @@ static bool image_read(const struct table_map *table, const uint8_t *present, co
 			*key_columns &= ~bit;
 		}
 	}
-	return nulls != NULL;
+	return nulls != nullptr;
 }
 
 static bool image_skip(const struct table_map *table, const uint8_t *present, const uint8_t **at, const uint8_t *end)

@@ -74,7 +74,7 @@ void hot_indexes_count(struct hot_indexes *list, const char *schema, const char 
 {
 	const struct hot_index key = {.schema = (char *)schema, .table = (char *)table};
 	const struct hot_index *found =
-	    schema && table && list->count ? bsearch(&key, list->items, list->count, sizeof(key), by_table) : NULL;
+	    schema && table && list->count ? bsearch(&key, list->items, list->count, sizeof(key), by_table) : nullptr;
 	if (!found)
 		return;
 	size_t first = (size_t)(found - list->items), end = hot_table_end(list, first);

@@ -60,5 +60,5 @@ char *warmth_message(const char *node, const char *word)
 		return str_printf("%s is partly cold: half of its buffer pool is left to its own readers.", node);
 	if (str_equal(word, WARMTH_DENIED))
 		return str_printf("%s is cold, because the replication account lacks SELECT. Run on the primary: systole accounts", node);
-	return NULL;
+	return nullptr;
 }

@@ -50,7 +50,7 @@ static size_t index_from(const struct catalog *catalog, const char *schema, cons
 static struct listed_table *table_named(const struct catalog *catalog, const char *schema, const char *name)
 {
 	size_t at = index_from(catalog, schema, name);
-	return at < catalog->sorted && name_order(schema, name, &catalog->tables[at]) == 0 ? &catalog->tables[at] : NULL;
+	return at < catalog->sorted && name_order(schema, name, &catalog->tables[at]) == 0 ? &catalog->tables[at] : nullptr;
 }
 
 void catalog_add(struct catalog *catalog, const char *schema, const char *name)
@@ -87,7 +87,7 @@ void catalog_sort(struct catalog *catalog)
 const struct listed_table *catalog_find(const struct catalog *catalog, const struct compare_place *place)
 {
 	size_t at = place->schema && place->table ? index_from(catalog, place->schema, place->table) : 0;
-	return at < catalog->sorted ? &catalog->tables[at] : NULL;
+	return at < catalog->sorted ? &catalog->tables[at] : nullptr;
 }
 
 unsigned int catalog_permille(const struct catalog *catalog, const struct listed_table *table, uint64_t rows_done)
@@ -135,7 +135,7 @@ uint64_t chunk_rows_next(struct chunk_cost *cost, uint64_t rows, uint64_t took_m
 	    LISTING_BYTES_MAX / (key_bytes + LISTING_ENTRY_BYTES),
 	};
 	uint64_t next = hurries || cost->fixed_ms > CHUNK_MS / 2 ? CHUNK_ROWS_MAX_HURRIED : CHUNK_ROWS_MAX;
-	for (size_t i = 0; i < ARRAY_LENGTH(limits); i++)
+	for (size_t i = 0; i < countof(limits); i++)
 		if (limits[i] < next)
 			next = limits[i];
 	return next ? next : 1;

@@ -90,7 +90,7 @@ static const struct table_reads *table_find(const struct compared_reads *reads, 
 	for (size_t i = 0; i < reads->table_count; i++)
 		if (reads->tables[i].hash == hash)
 			return &reads->tables[i];
-	return NULL;
+	return nullptr;
 }
 
 static uint64_t most_rows(const struct table_reads *table)
@@ -116,7 +116,7 @@ static struct table_reads *row_of(struct compared_reads *reads, uint32_t hash, u
 			if (most_rows(&reads->tables[i]) < most_rows(row))
 				row = &reads->tables[i];
 		if (most_rows(row) >= rows)
-			return NULL;
+			return nullptr;
 	}
 	*row = (struct table_reads){.hash = hash};
 	return row;
@@ -124,7 +124,7 @@ static struct table_reads *row_of(struct compared_reads *reads, uint32_t hash, u
 
 static void rows_add(struct compared_reads *reads, int server, uint32_t hash, uint64_t rows)
 {
-	struct table_reads *row = server >= 0 && rows ? row_of(reads, hash, rows) : NULL;
+	struct table_reads *row = server >= 0 && rows ? row_of(reads, hash, rows) : nullptr;
 	if (row)
 		row->rows[server] = least(row->rows[server] + least(rows, ROWS_MAX), ROWS_MAX);
 }

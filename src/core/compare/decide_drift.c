@@ -51,7 +51,7 @@ const struct table_difference *drift_find(const struct compare_results *results,
 		if (has_better_node(results, difference, candidates))
 			return difference;
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool results_are_contested(const struct compare_results *results)
@@ -85,7 +85,7 @@ void results_facts_set(struct compare_results *results, const char *name, uint64
 
 bool results_admit_donor(const struct compare_results *results, const char *name)
 {
-	return results_difference(results, NULL) ? results_equal_at(results, name) > 0 : !results_differs(results, name);
+	return results_difference(results, nullptr) ? results_equal_at(results, name) > 0 : !results_differs(results, name);
 }
 
 /* A time in the future counts as long ago, because the clock has been set back since. */

@@ -28,7 +28,7 @@ char *definition_without_counter(const char *printed)
 {
 	static const char options[] = "\n) ", counter[] = " AUTO_INCREMENT=";
 	char *text = str_dup(printed), *line = strstr(text, options);
-	char *found = line ? strstr(line, counter) : NULL;
+	char *found = line ? strstr(line, counter) : nullptr;
 	if (found)
 		text_cut(found, strlen(counter) + strspn(found + strlen(counter), DIGITS));
 	return text;
@@ -81,7 +81,7 @@ static bool default_is_plain(const struct defined_column *column, enum gtid_flav
 
 static const char *default_of(const struct defined_column *column, enum gtid_flavour flavour)
 {
-	return flavour == GTID_FLAVOUR_MARIADB && str_equal(column->default_text, "NULL") ? NULL : column->default_text;
+	return flavour == GTID_FLAVOUR_MARIADB && str_equal(column->default_text, "NULL") ? nullptr : column->default_text;
 }
 
 static char *column_difference(const struct defined_column *wanted, const struct defined_column *found, enum gtid_flavour flavour)
@@ -104,7 +104,7 @@ static char *column_difference(const struct defined_column *wanted, const struct
 	bool both_plain = default_is_plain(wanted, flavour) && default_is_plain(found, flavour);
 	if (both_plain && !str_equal(default_of(wanted, flavour), default_of(found, flavour)))
 		return str_printf("the column `%s` has another default", name);
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the name of a column that `one` has and `other` lacks, or NULL. */
@@ -117,7 +117,7 @@ static const char *column_only_in(const struct definition *one, const struct def
 		if (at == other->column_count)
 			return one->columns[i].name;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* --- Indexes --- */
@@ -166,7 +166,7 @@ static const char *index_only_in(const struct definition *one, const struct defi
 		if (!is_served)
 			return one->parts[i].index;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* --- Foreign keys --- */
@@ -185,7 +185,7 @@ static char *foreign_key_only_in(const struct definition *one, const struct defi
 		if (is_constraint && !strstr(other->printed, clause))
 			return str_printf("(%.*s)", (int)(length - strlen(begin)), at + strlen(begin));
 	}
-	return NULL;
+	return nullptr;
 }
 
 char *definition_difference(const struct definition *reference, const struct definition *node)
@@ -213,5 +213,5 @@ char *definition_difference(const struct definition *reference, const struct def
 	_cleanup_free_ char *missing_key = foreign_key_only_in(reference, node), *surplus_key = foreign_key_only_in(node, reference);
 	if (missing_key)
 		return str_printf("the foreign key on %s is missing", missing_key);
-	return surplus_key ? str_printf("it has an extra foreign key on %s", surplus_key) : NULL;
+	return surplus_key ? str_printf("it has an extra foreign key on %s", surplus_key) : nullptr;
 }

@@ -21,7 +21,7 @@
 static const struct {
 	const char *types, *in_checksum, *in_key, *characters;
 } kinds[] = {
-    [VALUE_OTHER] = {NULL, "CRC32(" COLUMN ")", "CONCAT(" COLUMN ")", DIGITS "abcdef.:-"},
+    [VALUE_OTHER] = {nullptr, "CRC32(" COLUMN ")", "CONCAT(" COLUMN ")", DIGITS "abcdef.:-"},
     [VALUE_INTEGER] = {"tinyint smallint mediumint int bigint", COLUMN, COLUMN, DIGITS "-"},
     [VALUE_DECIMAL] = {"decimal year", COLUMN, COLUMN, DIGITS ".-"},
     [VALUE_TIME] = {"date time datetime timestamp", COLUMN, COLUMN, DIGITS " .:-"},
@@ -30,7 +30,7 @@ static const struct {
     [VALUE_ENUM] = {"enum", "CAST(" COLUMN " AS UNSIGNED)", "CAST(" COLUMN " AS UNSIGNED)", DIGITS},
     [VALUE_BYTES] = {"char varchar binary varbinary tinytext tinyblob", "CRC32(" COLUMN ")", "HEX(" COLUMN ")", HEX_DIGITS},
 };
-_Static_assert(ARRAY_LENGTH(kinds) == VALUE_KIND_COUNT, "each kind of value has a row");
+static_assert(countof(kinds) == VALUE_KIND_COUNT, "each kind of value has a row");
 
 static enum value_kind kind_of(const struct defined_column *column)
 {
@@ -42,7 +42,7 @@ static enum value_kind kind_of(const struct defined_column *column)
 
 static char *expression_for(const char *expression, const char *quoted_name)
 {
-	return statement_render(expression, &(struct statement_arg){.name = "column", .text = quoted_name}, 1, NULL, NULL);
+	return statement_render(expression, &(struct statement_arg){.name = "column", .text = quoted_name}, 1, nullptr, nullptr);
 }
 
 /* --- From the definition --- */
@@ -77,7 +77,7 @@ static const struct defined_column *column_named(const struct definition *defini
 	for (size_t i = 0; i < definition->column_count; i++)
 		if (str_equal(definition->columns[i].name, name))
 			return &definition->columns[i];
-	return NULL;
+	return nullptr;
 }
 
 /* MariaDB adds this column to each unique key of a system-versioned table. All current rows have the same value in it. */
@@ -129,7 +129,7 @@ void layout_make(const char *table, const struct definition *definition, struct 
 	size_t first = key_choose(definition);
 	*ret = (struct layout){.checksum = checksum_of(definition, true), .written = checksum_of(definition, false)};
 	if (str_equal(ret->written, ret->checksum))
-		str_set(&ret->written, NULL);
+		str_set(&ret->written, nullptr);
 	if (first == definition->part_count) {
 		ret->source = str_dup(table);
 		return;
@@ -262,7 +262,7 @@ char *layout_range(const struct layout *layout, const char *after, const char *l
 {
 	struct strbuf out = {0};
 	if ((after && !key_is_valid(layout, after)) || (last && !key_is_valid(layout, last)))
-		return NULL;
+		return nullptr;
 	strbuf_add(&out, "TRUE");
 	if (after) {
 		strbuf_add(&out, " AND (");
@@ -300,7 +300,7 @@ char *layout_key_above(const struct layout *layout, const char *after, uint64_t 
 	uint64_t number;
 	bool is_counter = layout->key_length == 1 && layout->key[0].kind == VALUE_INTEGER && !layout->key[0].is_descending;
 	if (!is_counter || !after || !parse_u64(after, 0, INT64_MAX - rows, &number))
-		return NULL;
+		return nullptr;
 	return str_printf("%" PRIu64, number + rows);
 }
 

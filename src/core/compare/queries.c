@@ -77,10 +77,9 @@ static const char *text_for(const struct server_version *version, enum compare_q
 	return version->major < 8 && mysql_57[query] ? mysql_57[query] : mysql[query];
 }
 
-static char *quote(void *unused, const char *text)
+static char *quote(void *, const char *text)
 {
 	struct strbuf literal = {0};
-	(void)unused;
 	string_literal_add(&literal, "", text, strlen(text));
 	return strbuf_take(&literal);
 }
@@ -88,7 +87,7 @@ static char *quote(void *unused, const char *text)
 char *compare_query(const struct server_version *version, enum compare_query query, const struct statement_arg *args, size_t count)
 {
 	const char *text = text_for(version, query);
-	return text ? statement_render(text, args, count, quote, NULL) : NULL;
+	return text ? statement_render(text, args, count, quote, nullptr) : nullptr;
 }
 
 static const struct {
@@ -120,7 +119,7 @@ static const struct {
 
 enum uncompared_cause compare_cause_of_error(unsigned int number)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(errors); i++)
+	for (size_t i = 0; i < countof(errors); i++)
 		if (errors[i].number == number)
 			return errors[i].cause;
 	return UNCOMPARED_UNKNOWN;
@@ -130,7 +129,7 @@ struct gtid_set *compare_owned_parse(const char *text)
 {
 	_cleanup_strbuf_ struct strbuf set = {0};
 	if (!text)
-		return NULL;
+		return nullptr;
 	/* "uuid:5#10:6#11": each number is followed by its session's. */
 	while (*text) {
 		size_t length = strcspn(text, "#");

@@ -74,7 +74,7 @@ static struct compared_node *node_find(const struct compare_results *results, co
 	for (size_t i = 0; i < results->node_count; i++)
 		if (str_equal(results->nodes[i].name, name))
 			return &results->nodes[i];
-	return NULL;
+	return nullptr;
 }
 
 const struct compared_node *results_node(const struct compare_results *results, const char *name)
@@ -87,7 +87,7 @@ const struct table_difference *results_difference(const struct compare_results *
 	for (size_t i = 0; i < results->difference_count; i++)
 		if (!name || str_equal(results->differences[i].node, name))
 			return &results->differences[i];
-	return NULL;
+	return nullptr;
 }
 
 static struct table_difference *difference_find(const struct compare_results *results, const char *name, const struct compare_place *table)
@@ -95,7 +95,7 @@ static struct table_difference *difference_find(const struct compare_results *re
 	for (size_t i = 0; i < results->difference_count; i++)
 		if (str_equal(results->differences[i].node, name) && is_same_table(&results->differences[i].table, table))
 			return &results->differences[i];
-	return NULL;
+	return nullptr;
 }
 
 bool results_differs(const struct compare_results *results, const char *name)
@@ -156,7 +156,7 @@ bool uncompared_concerns_node(enum uncompared_cause cause)
 	static const enum uncompared_cause of_a_node[] = {UNCOMPARED_LEFT_OUT, UNCOMPARED_NO_ANSWER,	UNCOMPARED_NO_REFERENCE,
 							  UNCOMPARED_LAG,      UNCOMPARED_OTHER_SOURCE, UNCOMPARED_FILTERED,
 							  UNCOMPARED_DENIED,   UNCOMPARED_SERIES};
-	for (size_t i = 0; i < ARRAY_LENGTH(of_a_node); i++)
+	for (size_t i = 0; i < countof(of_a_node); i++)
 		if (of_a_node[i] == cause)
 			return true;
 	return false;
@@ -318,7 +318,7 @@ void results_reference_set(struct compare_results *results, const char *referenc
 	}
 	/* A difference bars nobody until it is proved against this reference, too. */
 	for (size_t i = 0; i < results->difference_count; i++)
-		str_set(&results->differences[i].agreeing, NULL);
+		str_set(&results->differences[i].agreeing, nullptr);
 	str_set(&results->reference, reference);
 }
 
@@ -358,7 +358,7 @@ static bool difference_end(struct compare_results *results, const char *name, co
 	const struct table_difference *difference = difference_find(results, name, table);
 	if (difference)
 		difference_remove(results, (size_t)(difference - results->differences));
-	return difference != NULL;
+	return difference != nullptr;
 }
 
 static void table_omit(struct compare_results *results, const struct compare_place *table, enum uncompared_cause cause)
@@ -380,7 +380,7 @@ static char *agreeing_nodes(const struct compare_step *step, const char *const *
 	for (size_t i = 0; i < step->finding_count; i++)
 		if (step->findings[i].outcome == COMPARE_EQUAL)
 			strbuf_addf(&out, "%s%s", out.length ? " " : "", names[i]);
-	return out.length ? strbuf_take(&out) : NULL;
+	return out.length ? strbuf_take(&out) : nullptr;
 }
 
 /* Adds what a step has found of one node. `seen` has the table, the time and the agreeing nodes. */
@@ -413,7 +413,7 @@ static bool finding_add(struct compare_results *results, struct compared_node *n
 bool results_step_add(struct compare_results *results, const struct compare_step *step, const char *const *names, uint64_t now)
 {
 	_cleanup_free_ char *agreeing = agreeing_nodes(step, names);
-	const struct table_difference seen = {.table = {step->schema, step->table, NULL}, .proved_at = now, .agreeing = agreeing};
+	const struct table_difference seen = {.table = {step->schema, step->table, nullptr}, .proved_at = now, .agreeing = agreeing};
 	bool has_news = false;
 	for (size_t i = 0; i < step->finding_count; i++) {
 		struct compared_node *node = node_find(results, names[i]);
@@ -507,9 +507,9 @@ static struct compared_node *heir_find(struct compare_results *newer, const stru
 		results_data_set(newer, node->name, node->data_id);
 	struct compared_node *heir = node_find(newer, node->name);
 	if (!heir || heir->data_id != node->data_id || str_equal(heir->name, newer->reference))
-		return NULL;
+		return nullptr;
 	bool is_compared_since = newer->last.began_at > at && heir->compared_at >= newer->last.ended_at;
-	return is_compared_since ? NULL : heir;
+	return is_compared_since ? nullptr : heir;
 }
 
 void results_inherit(struct compare_results *newer, struct compare_results *older)
@@ -528,7 +528,7 @@ void results_inherit(struct compare_results *newer, struct compare_results *olde
 			(void)difference_note(newer, heir, difference);
 	}
 	for (const struct compared_node *node = older->nodes; node < older->nodes + older->node_count; node++) {
-		struct compared_node *heir = node->is_disputed ? heir_find(newer, node, node->unmatched_since) : NULL;
+		struct compared_node *heir = node->is_disputed ? heir_find(newer, node, node->unmatched_since) : nullptr;
 		if (heir) {
 			heir->unmatched_since = node->unmatched_since;
 			heir->is_disputed = true;

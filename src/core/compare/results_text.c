@@ -106,7 +106,7 @@ static char *word_take(struct list *list)
 	}
 	size_t length = strcspn(list->rest, ",");
 	char *word = str_ndup(list->rest, length);
-	list->rest = list->rest[length] ? list->rest + length + 1 : NULL;
+	list->rest = list->rest[length] ? list->rest + length + 1 : nullptr;
 	return word;
 }
 
@@ -156,7 +156,7 @@ static bool pass_parse(struct list list, struct compare_pass *pass)
 	pass->omitted = amount_take(&list);
 	pass->example = table_take(&list);
 	pass->example_cause = cause_take(&list);
-	return list.is_valid && (pass->omitted > 0) == (pass->example.table != NULL);
+	return list.is_valid && (pass->omitted > 0) == (pass->example.table != nullptr);
 }
 
 static bool next_parse(struct list list, struct compare_results *results)
@@ -193,7 +193,7 @@ static bool difference_parse(struct list list, struct compare_results *results)
 	difference.table = table_take(&list);
 	_cleanup_free_ char *kind = word_take(&list);
 	difference.kind = COMPARE_DEFINITION_DIFFERS;
-	for (enum compare_outcome known = COMPARE_ROWS_DIFFER; known < ARRAY_LENGTH(kinds); known++)
+	for (enum compare_outcome known = COMPARE_ROWS_DIFFER; known < countof(kinds); known++)
 		if (str_equal(kind, kinds[known]))
 			difference.kind = known;
 	difference.first_at = amount_take(&list);
@@ -202,7 +202,7 @@ static bool difference_parse(struct list list, struct compare_results *results)
 	difference.agreeing = word_take(&list);
 	character_replace(difference.agreeing, '+', ' ');
 	if (!*difference.agreeing)
-		str_set(&difference.agreeing, NULL);
+		str_set(&difference.agreeing, nullptr);
 	results->differences = mem_grow(results->differences, results->difference_count + 1, sizeof(difference));
 	results->differences[results->difference_count++] = difference;
 	return list.is_valid && difference.table.table && results_node(results, difference.node);

@@ -36,7 +36,7 @@ static char *hex_take(const char **text)
 {
 	size_t digits = strspn(*text, HEX_DIGITS);
 	if (digits == 0 || digits % 2)
-		return NULL;
+		return nullptr;
 	char *bytes = mem_alloc(digits / 2 + 1);
 	for (size_t i = 0; i < digits / 2; i++) {
 		size_t high = (size_t)(strchr(HEX_DIGITS, (*text)[2 * i]) - HEX_DIGITS);
@@ -47,7 +47,7 @@ static char *hex_take(const char **text)
 	if (strlen(bytes) == digits / 2)
 		return bytes;
 	free(bytes);
-	return NULL;
+	return nullptr;
 }
 
 bool compare_place_parse(const char *text, struct compare_place *ret)
@@ -60,7 +60,7 @@ bool compare_place_parse(const char *text, struct compare_place *ret)
 		*ret = place;
 		return true;
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
+	for (size_t i = 0; i < countof(parts); i++) {
 		*parts[i] = hex_take(&text);
 		if (*parts[i] && place.table && *text == '\0') {
 			*ret = place;
@@ -77,8 +77,8 @@ bool compare_place_parse(const char *text, struct compare_place *ret)
 void compare_place_skip_table(struct compare_place *place)
 {
 	_cleanup_free_ char *table = place->table;
-	place->table = table ? str_printf("%s\001", table) : NULL;
-	str_set(&place->key, NULL);
+	place->table = table ? str_printf("%s\001", table) : nullptr;
+	str_set(&place->key, nullptr);
 }
 
 void compare_place_clear(struct compare_place *place)
@@ -114,7 +114,7 @@ static const struct {
     [UNCOMPARED_SERIES] = {"series", "the servers are of different series", true},
     [UNCOMPARED_FAR] = {"far", "a row changes too often to be compared on a node so far away", true},
 };
-_Static_assert(ARRAY_LENGTH(causes) == UNCOMPARED_COUNT, "each cause has a row");
+static_assert(countof(causes) == UNCOMPARED_COUNT, "each cause has a row");
 
 bool uncompared_lasts(enum uncompared_cause cause)
 {

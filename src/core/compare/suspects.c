@@ -1,6 +1,5 @@
 #include "core/compare/suspects.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,7 +11,7 @@ static struct suspect *suspect_find(const struct suspects *suspects, const char 
 	for (size_t i = 0; i < suspects->count; i++)
 		if (strcmp(suspects->items[i].key, key) == 0)
 			return &suspects->items[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Returns false if there is no room for the entry's key. */

@@ -4,19 +4,19 @@
 #include "core/config/metadata.h"
 
 static const struct action_row actions[] = {
-    {"start", NULL, "120s", NULL, "starts the server as a read-only replica; initialises and provisions an empty data directory"},
-    {"stop", NULL, "120s", NULL, "shuts the server down, and kills it if that takes too long"},
+    {"start", nullptr, "120s", nullptr, "starts the server as a read-only replica; initialises and provisions an empty data directory"},
+    {"stop", nullptr, "120s", nullptr, "shuts the server down, and kills it if that takes too long"},
     {"monitor", "Promoted", "20s", "1s", "checks the primary: role, health, semi-sync replicas"},
     {"monitor", "Promoted", "20s", "10s", "the same; restores the first monitor if Pacemaker has lost it"},
     {"monitor", "Unpromoted", "20s", "2s", "checks a replica: health, replication, replication lag"},
     {"monitor", "Unpromoted", "20s", "11s", "the same; restores the first monitor if Pacemaker has lost it"},
-    {"promote", NULL, "60s", NULL, "makes the server writable, after everything has been checked again"},
-    {"demote", NULL, "60s", NULL, "makes the server read-only, and kills the connections of clients that have work in progress"},
-    {"notify", NULL, "60s", NULL, "runs the election before a promotion, and follows the new primary after it"},
-    {"validate-all", NULL, "20s", NULL,
+    {"promote", nullptr, "60s", nullptr, "makes the server writable, after everything has been checked again"},
+    {"demote", nullptr, "60s", nullptr, "makes the server read-only, and kills the connections of clients that have work in progress"},
+    {"notify", nullptr, "60s", nullptr, "runs the election before a promotion, and follows the new primary after it"},
+    {"validate-all", nullptr, "20s", nullptr,
      "checks the parameters; with OCF_CHECK_LEVEL=10, or by crm_resource --validate --resource, also this host"},
-    {"reload-agent", NULL, "20s", NULL, "applies changed parameters without restarting the server"},
-    {"meta-data", NULL, "5s", NULL, "prints this description"},
+    {"reload-agent", nullptr, "20s", nullptr, "applies changed parameters without restarting the server"},
+    {"meta-data", nullptr, "5s", nullptr, "prints this description"},
 };
 
 /* The one recipe. tests/unit/test_metadata checks that README.md and doc/how-to/pcs.md have these three blocks, and tests/cluster/machines
@@ -68,7 +68,7 @@ const struct agent_about about_mysql = {
     .params = param_table,
     .param_count = &param_count,
     .actions = actions,
-    .action_count = ARRAY_LENGTH(actions),
+    .action_count = countof(actions),
     .commands = RECIPE_AS_LINES,
     .commands_as_text = RECIPE_AS_TEXT,
     .example =

@@ -22,7 +22,7 @@ const char *binlog_format_given(const struct config *config, const struct user_o
 	/* From statements alone replicas work out rows of their own, which may differ from the acknowledged ones. 1 is the server's number. */
 	const char *format = user_options_get(options, "binlog_format");
 	bool by_statements = format && (strcasecmp(format, "STATEMENT") == 0 || str_equal(format, "1"));
-	return by_statements ? "MIXED" : NULL;
+	return by_statements ? "MIXED" : nullptr;
 }
 
 bool binlog_trusts_creators(const struct dialect *dialect, const struct user_options *options)
@@ -79,6 +79,6 @@ char *binlog_expiry(const struct dialect *dialect, const struct user_options *op
 	const char *purge = user_options_get(options, "binlog_expire_logs_auto_purge");
 	uint64_t unit_s = dialect->expiry_unit_s ? dialect->expiry_unit_s : 1;
 	if (!expiry_read(dialect, options, &s) || s < unit_s || (purge && (!parse_bool(purge, &on) || !on)))
-		return NULL;
+		return nullptr;
 	return str_printf("%llu", dialect->expiry_unit_s ? (unsigned long long)(s / unit_s) : 1ull);
 }

@@ -26,7 +26,7 @@ char *certificates_path(const struct config *config, const char *name)
 char *certificates_of(const char *text)
 {
 	struct strbuf out = {0};
-	for (const char *begin = text ? strstr(text, PEM_BEGIN) : NULL; begin; begin = strstr(begin + 1, PEM_BEGIN)) {
+	for (const char *begin = text ? strstr(text, PEM_BEGIN) : nullptr; begin; begin = strstr(begin + 1, PEM_BEGIN)) {
 		const char *end = strstr(begin + strlen(PEM_BEGIN), "-----");
 		if (end && str_starts(end, PEM_END))
 			strbuf_addf(&out, "%.*s" PEM_END "\n", (int)(end - begin), begin);
@@ -36,7 +36,7 @@ char *certificates_of(const char *text)
 
 bool certificates_trust(const char *trusted, const char *authority)
 {
-	const char *line = authority ? strstr(authority, PEM_BEGIN) : NULL;
+	const char *line = authority ? strstr(authority, PEM_BEGIN) : nullptr;
 	if (!line || !trusted)
 		return false;
 	line += strlen(PEM_BEGIN);
@@ -64,7 +64,7 @@ char *certificate_warning(uint64_t until_s, uint64_t now_s)
 {
 	uint64_t days = until_s > now_s ? (until_s - now_s) / DAY_S : 0;
 	if (days >= WARNED_DAYS)
-		return NULL;
+		return nullptr;
 	return str_printf("the TLS certificate expires in %llu day%s: replace cert.pem and key.pem, or change the CA",
 			  (unsigned long long)days, days == 1 ? "" : "s");
 }

@@ -111,7 +111,7 @@ bool path_is_remote(const char *path)
 
 static int archive_check(const struct param *param, char *value, struct error *err)
 {
-	if (*value == '/' ? strstr(value, "/../") != NULL : !path_is_remote(value) || !strchr(value, ':')[1])
+	if (*value == '/' ? strstr(value, "/../") != nullptr : !path_is_remote(value) || !strchr(value, ':')[1])
 		return param_error(param, strpbrk(value, "=@") ? "..." : value, /* it may have a password */
 				   "expected an absolute path, or REMOTE:PATH with a remote of " RCLONE_CONFIG, err);
 	for (char *last = strchr(value, '\0') - 1; *value != '/' && *last == '/' && last[-1] != ':'; last--)
@@ -124,7 +124,7 @@ bool backup_time_parse(const char *text, uint64_t *ret_s)
 	uint64_t hour = 2, minute = 0;
 	bool on = true;
 	if (text && !isdigit((unsigned char)*text) && parse_bool(text, &on))
-		text = NULL;
+		text = nullptr;
 	if (text && (!parse_digits(&text, &hour) || hour > 23 || *text != ':' || !parse_u64(text + 1, 0, 59, &minute)))
 		return false;
 	*ret_s = on ? hour * 3600 + minute * 60 : BACKUP_AT_OFF;
@@ -163,7 +163,7 @@ static int param_store(const struct param *param, const char *value, struct conf
 	return 0;
 }
 
-_Static_assert(sizeof(enum durability) == sizeof(int) && sizeof(enum provision) == sizeof(int), "choices are stored as int");
+static_assert(sizeof(enum durability) == sizeof(int) && sizeof(enum provision) == sizeof(int), "choices are stored as int");
 
 static void sysvars_clear(struct sysvars *list)
 {
@@ -187,20 +187,20 @@ static void param_clear(const struct param *param, struct config *config)
 {
 	void *field = (char *)config + param->offset;
 	if (param->type == PARAM_STRING || param->type == PARAM_PATH)
-		str_set(field, NULL);
+		str_set(field, nullptr);
 	else if (param->type == PARAM_SYSVARS)
 		sysvars_clear(field);
 	else if (param->type == PARAM_HOSTS)
 		hosts_clear(field);
 	else if (param->type == PARAM_HOST)
-		str_set(&((struct follower *)field)->host, NULL);
+		str_set(&((struct follower *)field)->host, nullptr);
 }
 
 void config_clear(struct config *config)
 {
 	for (size_t i = 0; i < param_count; i++)
 		param_clear(&param_table[i], config);
-	str_set(&config->doubt, NULL);
+	str_set(&config->doubt, nullptr);
 	instance_clear(&config->instance);
 }
 
@@ -297,7 +297,7 @@ fail:
 
 int config_load(char *const *env, struct config *ret, struct error *err)
 {
-	return config_load_over(env, NULL, NULL, ret, err);
+	return config_load_over(env, nullptr, nullptr, ret, err);
 }
 
 const char *config_address(const struct config *config)

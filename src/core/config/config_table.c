@@ -425,4 +425,4 @@ const struct param param_table[] = {
 		 "there and acknowledge its commits, and empty ones are provisioned. systole setup --adopt sets it, with the constraints "
 		 "that keep the nodes from being promoted, and systole adopt --finish removes it."},
 };
-const size_t param_count = ARRAY_LENGTH(param_table);
+const size_t param_count = countof(param_table);

@@ -18,7 +18,7 @@ const char *credentials_file_of(char *const *parameters, bool has_default)
 	const char *given = env_get(parameters, "OCF_RESKEY_credentials");
 	if (!str_empty(given))
 		return given;
-	return has_default ? CREDENTIALS_DEFAULT : NULL;
+	return has_default ? CREDENTIALS_DEFAULT : nullptr;
 }
 
 bool credentials_file_dropped(char *const *parameters, char *const *before)
@@ -62,9 +62,9 @@ static char *value_served(const char *text)
 	}
 	char *value = unquoted(trimmed(text, n, SERVER_BLANKS)), *to = value;
 	for (const char *from = value; *from; from++) {
-		const char *escape = *from == '\\' && from[1] ? strchr(escapes, from[1]) : NULL;
+		const char *escape = *from == '\\' && from[1] ? strchr(escapes, from[1]) : nullptr;
 		*to++ = escape ? meant[escape - escapes] : *from;
-		from += escape != NULL;
+		from += escape != nullptr;
 	}
 	*to = '\0';
 	return value;
@@ -105,12 +105,12 @@ static struct account *section_find(const char *line, struct credentials *c)
 {
 	const char *end = strchr(line, ']');
 	if (!end || !strchr("#;", end[1 + strspn(end + 1, BLANKS)]))
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *name = trimmed(line + 1, (size_t)(end - line) - 1, BLANKS);
-	for (size_t i = 0; i < ARRAY_LENGTH(sections); i++)
+	for (size_t i = 0; i < countof(sections); i++)
 		if (strcasecmp(name, sections[i].name) == 0)
 			return section_account(c, i);
-	return NULL;
+	return nullptr;
 }
 
 static int line_store(const char *path, unsigned int number, const char *line, struct account **section, struct credentials *c,
@@ -129,7 +129,7 @@ static int line_store(const char *path, unsigned int number, const char *line, s
 	}
 	const char *equals = strchr(line, '=');
 	_cleanup_free_ char *key = trimmed(line, equals ? (size_t)(equals - line) : 0, BLANKS);
-	char **field = NULL;
+	char **field = nullptr;
 	if (*section && strcasecmp(key, "user") == 0)
 		field = &(*section)->user;
 	else if (*section && strcasecmp(key, "password") == 0)
@@ -173,7 +173,7 @@ static int account_check(const char *path, const char *section, struct account *
 int credentials_parse(const char *path, const char *text, struct credentials *ret, struct error *err)
 {
 	struct credentials c = {0};
-	struct account *section = NULL;
+	struct account *section = nullptr;
 	unsigned int number = 1;
 	/* A byte-order mark, which editors put there. */
 	for (const char *at = text + (str_starts(text, "\xef\xbb\xbf") ? 3 : 0); *at; number++) {
@@ -184,7 +184,7 @@ int credentials_parse(const char *path, const char *text, struct credentials *re
 		at += n;
 		at += *at == '\r' && at[1] == '\n' ? 2 : *at != '\0';
 	}
-	for (size_t i = 0; i < ARRAY_LENGTH(sections); i++)
+	for (size_t i = 0; i < countof(sections); i++)
 		if (account_check(path, sections[i].name, section_account(&c, i), sections[i].remote, err)) {
 			(void)credentials_certain(&c, err); /* a comment may be all that is wrong with it */
 			goto fail;
@@ -224,17 +224,17 @@ char *credentials_renewed(const char *text, const char *administration, const ch
 	_cleanup_(credentials_clear) struct credentials c = {0};
 	struct strbuf out = {0};
 	struct error ignored;
-	const char *secret = NULL;
+	const char *secret = nullptr;
 	if (credentials_parse("", text, &c, &ignored))
-		return NULL;
+		return nullptr;
 	for (const char *at = text + (str_starts(text, "\xef\xbb\xbf") ? 3 : 0); *at;) {
 		size_t n = strcspn(at, "\r\n");
 		_cleanup_free_ char *line = trimmed(at, n, BLANKS);
-		const struct account *section = *line == '[' ? section_find(line, &c) : NULL;
+		const struct account *section = *line == '[' ? section_find(line, &c) : nullptr;
 		if (section)
 			secret = section == &c.replication					     ? replication
 				 : section == &c.administration && !str_equal(section->user, "root") ? administration
-												     : NULL;
+												     : nullptr;
 		if (secret && strncasecmp(line, "password", strlen("password")) == 0)
 			strbuf_addf(&out, "password=%s\n", secret);
 		else
@@ -259,7 +259,7 @@ static void account_clear(struct account *account)
 
 void credentials_clear(struct credentials *credentials)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(sections); i++)
+	for (size_t i = 0; i < countof(sections); i++)
 		account_clear(section_account(credentials, i));
-	str_set(&credentials->doubt, NULL);
+	str_set(&credentials->doubt, nullptr);
 }

@@ -19,10 +19,10 @@ static uint64_t meta_u64(char *const *env, const char *name, uint64_t fallback)
 static char *single_name(const char *list)
 {
 	if (!list)
-		return NULL;
+		return nullptr;
 	list += strspn(list, " ");
 	size_t n = strcspn(list, " ");
-	return n && list[n + strspn(list + n, " ")] == '\0' ? str_ndup(list, n) : NULL;
+	return n && list[n + strspn(list + n, " ")] == '\0' ? str_ndup(list, n) : nullptr;
 }
 
 /* Counts the names in a list that are not in the list `except`, which may be NULL. */
@@ -49,21 +49,21 @@ static void surplus_load(char *const *env, struct instance *in)
 	chosen += strspn(chosen, " ");
 	_cleanup_free_ char *first = str_ndup(chosen, strcspn(chosen, " "));
 	bool may_be_promoted = !staying && str_equal(first, in->node);
-	in->notify_too_many = *chosen && staying + names_count(chosen, NULL) > 1;
+	in->notify_too_many = *chosen && staying + names_count(chosen, nullptr) > 1;
 	in->notify_surplus = in->notify_too_many && in->node && str_in_list(chosen, in->node) && !may_be_promoted;
 }
 
 /* What identifies the primitive, also where crm_resource was given the name of the clone around it. The cluster's own actions do not have it. */
 static const char *by_hand_id(char *const *env)
 {
-	return env_get(env, "OCF_RESKEY_CRM_meta_on_node") ? NULL : env_get(env, "OCF_RESKEY_CRM_meta_id");
+	return env_get(env, "OCF_RESKEY_CRM_meta_on_node") ? nullptr : env_get(env, "OCF_RESKEY_CRM_meta_id");
 }
 
 int instance_load(char *const *env, struct instance *ret, struct error *err)
 {
 	struct instance in = {0};
 	const char *id = by_hand_id(env);
-	in.by_hand = id != NULL;
+	in.by_hand = id != nullptr;
 	if (!id)
 		id = env_get(env, "OCF_RESOURCE_INSTANCE");
 	if (str_empty(id))
@@ -78,7 +78,7 @@ int instance_load(char *const *env, struct instance *ret, struct error *err)
 		return error_set(err, OCF_ERR_ARGS, "OCF_RESKEY_CRM_meta_on_node: \"%.64s\" is not a node name", node);
 	const char *notify = env_get(env, "OCF_RESKEY_CRM_meta_notify");
 	in.resource = str_ndup(id, length);
-	in.node = str_empty(node) ? NULL : str_dup(node);
+	in.node = str_empty(node) ? nullptr : str_dup(node);
 	/* Corosync's ids are numbers; Pacemaker Remote has the name there. */
 	const char *node_id = env_get(env, "OCF_RESKEY_CRM_meta_on_node_uuid");
 	in.remote = in.node && node_id && !parse_u64(node_id, 0, UINT32_MAX, &in.node_id);

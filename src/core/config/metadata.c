@@ -90,7 +90,7 @@ char *metadata_xml(const struct agent_about *about)
 	attribute(w, "name", about->name);
 	attribute(w, "version", PACKAGE_VERSION);
 	xmlTextWriterWriteElement(w, BAD_CAST "version", BAD_CAST "1.1");
-	_cleanup_free_ char *longdesc = about->commands_as_text ? str_printf("%s %s", about->longdesc, about->commands_as_text) : NULL;
+	_cleanup_free_ char *longdesc = about->commands_as_text ? str_printf("%s %s", about->longdesc, about->commands_as_text) : nullptr;
 	description(w, "longdesc", longdesc ? longdesc : about->longdesc);
 	description(w, "shortdesc", about->shortdesc);
 	xmlTextWriterStartElement(w, BAD_CAST "parameters");

@@ -36,90 +36,91 @@ struct option_row {
 #define PASSED_OVER "a replica that skips an error lacks acknowledged commits, and may be promoted"
 
 static const struct option_row rows[] = {
-    {"gtid_mode", NULL, "ON", GTID_FLAVOUR_MYSQL, OPTION_LAW, "positions are compared as GTID sets"},
-    {"enforce_gtid_consistency", NULL, "ON", GTID_FLAVOUR_MYSQL, OPTION_LAW, "positions are compared as GTID sets"},
-    {"gtid_strict_mode", NULL, "ON", GTID_FLAVOUR_MARIADB, OPTION_LAW, "without it a diverged replica goes on silently"},
-    {"log_bin", NULL, "binlog", GTID_FLAVOUR_UNKNOWN, OPTION_LAW, "every node must be able to become the primary"},
+    {"gtid_mode", nullptr, "ON", GTID_FLAVOUR_MYSQL, OPTION_LAW, "positions are compared as GTID sets"},
+    {"enforce_gtid_consistency", nullptr, "ON", GTID_FLAVOUR_MYSQL, OPTION_LAW, "positions are compared as GTID sets"},
+    {"gtid_strict_mode", nullptr, "ON", GTID_FLAVOUR_MARIADB, OPTION_LAW, "without it a diverged replica goes on silently"},
+    {"log_bin", nullptr, "binlog", GTID_FLAVOUR_UNKNOWN, OPTION_LAW, "every node must be able to become the primary"},
     {"log_replica_updates", "log_slave_updates", "ON", GTID_FLAVOUR_UNKNOWN, OPTION_LAW, "every node must be able to serve the others"},
-    {"sync_binlog", NULL, "1", GTID_FLAVOUR_UNKNOWN, OPTION_LAW, "an acknowledged commit must be on the disk"},
-    {"innodb_flush_log_at_trx_commit", NULL, "1", GTID_FLAVOUR_UNKNOWN, OPTION_LAW, "an acknowledged commit must be on the disk"},
-    {"relay_log_recovery", NULL, "OFF", GTID_FLAVOUR_MYSQL, OPTION_LAW,
+    {"sync_binlog", nullptr, "1", GTID_FLAVOUR_UNKNOWN, OPTION_LAW, "an acknowledged commit must be on the disk"},
+    {"innodb_flush_log_at_trx_commit", nullptr, "1", GTID_FLAVOUR_UNKNOWN, OPTION_LAW, "an acknowledged commit must be on the disk"},
+    {"relay_log_recovery", nullptr, "OFF", GTID_FLAVOUR_MYSQL, OPTION_LAW,
      "it throws away what this node has acknowledged but not yet applied"},
     {"rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point", "AFTER_SYNC", GTID_FLAVOUR_UNKNOWN, OPTION_LAW,
      "others would see a commit before it is safe"},
     {"rpl_semi_sync_source_wait_no_replica", "rpl_semi_sync_master_wait_no_slave", "ON", GTID_FLAVOUR_UNKNOWN, OPTION_LAW,
      "commits would be acknowledged without a replica as soon as too few replicas are connected"},
-    {"binlog_do_db", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"binlog_ignore_db", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_do_db", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_ignore_db", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_do_table", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_ignore_table", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_wild_do_table", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_wild_ignore_table", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_rewrite_db", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
-    {"replicate_events_marked_for_skip", NULL, "REPLICATE", GTID_FLAVOUR_MARIADB, OPTION_KEPT, FILTERED},
+    {"binlog_do_db", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"binlog_ignore_db", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_do_db", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_ignore_db", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_do_table", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_ignore_table", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_wild_do_table", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_wild_ignore_table", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_rewrite_db", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, FILTERED},
+    {"replicate_events_marked_for_skip", nullptr, "REPLICATE", GTID_FLAVOUR_MARIADB, OPTION_KEPT, FILTERED},
     {"replica_skip_errors", "slave_skip_errors", "OFF", GTID_FLAVOUR_UNKNOWN, OPTION_KEPT, PASSED_OVER},
     {"replica_exec_mode", "slave_exec_mode", "STRICT", GTID_FLAVOUR_UNKNOWN, OPTION_KEPT, PASSED_OVER},
-    {"innodb", NULL, "0", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "no other engine keeps what was committed"},
-    {"innodb", NULL, "OFF", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "no other engine keeps what was committed"},
+    {"innodb", nullptr, "0", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "no other engine keeps what was committed"},
+    {"innodb", nullptr, "OFF", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "no other engine keeps what was committed"},
     /* Nobody switches semi-sync on for it. */
-    {"binlog_storage_engine", NULL, NULL, GTID_FLAVOUR_MARIADB, OPTION_BANNED, "such a binary log has no semi-synchronous replication"},
-    {"wsrep_on", NULL, "ON", GTID_FLAVOUR_MARIADB, OPTION_BANNED, "Galera replicates by itself, and lets every node write"},
-    {"wsrep_on", NULL, "1", GTID_FLAVOUR_MARIADB, OPTION_BANNED, "Galera replicates by itself, and lets every node write"},
-    {"binlog_error_action", NULL, "ABORT_SERVER", GTID_FLAVOUR_MYSQL, OPTION_KEPT,
+    {"binlog_storage_engine", nullptr, nullptr, GTID_FLAVOUR_MARIADB, OPTION_BANNED,
+     "such a binary log has no semi-synchronous replication"},
+    {"wsrep_on", nullptr, "ON", GTID_FLAVOUR_MARIADB, OPTION_BANNED, "Galera replicates by itself, and lets every node write"},
+    {"wsrep_on", nullptr, "1", GTID_FLAVOUR_MARIADB, OPTION_BANNED, "Galera replicates by itself, and lets every node write"},
+    {"binlog_error_action", nullptr, "ABORT_SERVER", GTID_FLAVOUR_MYSQL, OPTION_KEPT,
      "a server that cannot write its binary log would go on without it, and acknowledge what no other node has"},
-    {"innodb_flush_method", NULL, "nosync", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "an acknowledged commit must be on the disk"},
-    {"innodb_flush_method", NULL, "littlesync", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "an acknowledged commit must be on the disk"},
-    {"innodb_force_recovery", NULL, "0", GTID_FLAVOUR_UNKNOWN, OPTION_KEPT,
+    {"innodb_flush_method", nullptr, "nosync", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "an acknowledged commit must be on the disk"},
+    {"innodb_flush_method", nullptr, "littlesync", GTID_FLAVOUR_UNKNOWN, OPTION_BANNED, "an acknowledged commit must be on the disk"},
+    {"innodb_force_recovery", nullptr, "0", GTID_FLAVOUR_UNKNOWN, OPTION_KEPT,
      "damaged data would be skipped, and look complete: start the server by hand for a forced recovery"},
-    {"read_only", NULL, "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
-    {"super_read_only", NULL, "ON", GTID_FLAVOUR_MYSQL, OPTION_OURS, NULL},
-    {"skip_replica_start", "skip_slave_start", "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
-    {"rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled", "OFF", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
-    {"rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled", "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
-    {"rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout", SEMISYNC_FOR_EVER, GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
-    {"rpl_semi_sync_source_wait_for_replica_count", "rpl_semi_sync_master_wait_for_slave_count", NULL, GTID_FLAVOUR_MYSQL, OPTION_OURS,
-     NULL},
-    {"offline_mode", NULL, NULL, GTID_FLAVOUR_MYSQL, OPTION_OURS, NULL},
+    {"read_only", nullptr, "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, nullptr},
+    {"super_read_only", nullptr, "ON", GTID_FLAVOUR_MYSQL, OPTION_OURS, nullptr},
+    {"skip_replica_start", "skip_slave_start", "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, nullptr},
+    {"rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled", "OFF", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, nullptr},
+    {"rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled", "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, nullptr},
+    {"rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout", SEMISYNC_FOR_EVER, GTID_FLAVOUR_UNKNOWN, OPTION_OURS, nullptr},
+    {"rpl_semi_sync_source_wait_for_replica_count", "rpl_semi_sync_master_wait_for_slave_count", nullptr, GTID_FLAVOUR_MYSQL, OPTION_OURS,
+     nullptr},
+    {"offline_mode", nullptr, nullptr, GTID_FLAVOUR_MYSQL, OPTION_OURS, nullptr},
     /* How long they are kept is the user's; when that counts, the agent decides. */
-    {"binlog_expire_logs_auto_purge", NULL, NULL, GTID_FLAVOUR_MYSQL, OPTION_OURS, NULL},
-    {"binlog_expire_logs_seconds", "expire_logs_days", NULL, GTID_FLAVOUR_MARIADB, OPTION_OURS, NULL},
+    {"binlog_expire_logs_auto_purge", nullptr, nullptr, GTID_FLAVOUR_MYSQL, OPTION_OURS, nullptr},
+    {"binlog_expire_logs_seconds", "expire_logs_days", nullptr, GTID_FLAVOUR_MARIADB, OPTION_OURS, nullptr},
     /* What it writes gets a GTID that no other node has. */
-    {"init_file", NULL, "/dev/null", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
+    {"init_file", nullptr, "/dev/null", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, nullptr},
     /* MHA needs it off, and then nobody removes relay logs until the disk is full. */
-    {"relay_log_purge", NULL, "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
+    {"relay_log_purge", nullptr, "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, nullptr},
     /* The agent syncs these files, and removes them when a power cut has emptied them. */
-    {"master_info_file", NULL, "master.info", GTID_FLAVOUR_MARIADB, OPTION_OURS, NULL},
-    {"relay_log_info_file", NULL, "relay-log.info", GTID_FLAVOUR_MARIADB, OPTION_OURS, NULL},
+    {"master_info_file", nullptr, "master.info", GTID_FLAVOUR_MARIADB, OPTION_OURS, nullptr},
+    {"relay_log_info_file", nullptr, "relay-log.info", GTID_FLAVOUR_MARIADB, OPTION_OURS, nullptr},
     /* Sessions, and replicas that acknowledge, are seen there. */
-    {"performance_schema", NULL, "ON", GTID_FLAVOUR_MYSQL, OPTION_OURS, NULL},
-    {"server_id", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
-    {"relay_log", NULL, RELAY_LOG_NAME, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
+    {"performance_schema", nullptr, "ON", GTID_FLAVOUR_MYSQL, OPTION_OURS, nullptr},
+    {"server_id", nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, nullptr},
+    {"relay_log", nullptr, RELAY_LOG_NAME, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, nullptr},
     /* Several heartbeats: where a firewall has come up between two nodes, neither is told. */
-    {"replica_net_timeout", "slave_net_timeout", "6", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
-    {"ignore_db_dirs", NULL, "lost+found", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
+    {"replica_net_timeout", "slave_net_timeout", "6", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, nullptr},
+    {"ignore_db_dirs", nullptr, "lost+found", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, nullptr},
     /* A receiver that is stopped connects to its source once more, to end its session there. With a dead source that wait, in seconds,
 	 * is part of every failover; 1 is the least it takes. */
-    {"rpl_semi_sync_slave_kill_conn_timeout", NULL, "1", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
-    {"bind_address", NULL, "*", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
+    {"rpl_semi_sync_slave_kill_conn_timeout", nullptr, "1", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, nullptr},
+    {"bind_address", nullptr, "*", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, nullptr},
     /* A promotion waits until all is applied: several appliers, which keep the order of commits. MySQL from 8.4 on
      * does what the last three say by itself, and no longer knows them all. */
-    {"slave_parallel_workers", "slave_parallel_threads", "64", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
-    {"slave_parallel_mode", NULL, "conservative", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
-    {"replica_parallel_workers", "slave_parallel_workers", "64", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
-    {"replica_preserve_commit_order", "slave_preserve_commit_order", "ON", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
-    {"replica_parallel_type", "slave_parallel_type", "LOGICAL_CLOCK", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
-    {"transaction_write_set_extraction", NULL, "XXHASH64", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
-    {"binlog_transaction_dependency_tracking", NULL, "WRITESET", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
+    {"slave_parallel_workers", "slave_parallel_threads", "64", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, nullptr},
+    {"slave_parallel_mode", nullptr, "conservative", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, nullptr},
+    {"replica_parallel_workers", "slave_parallel_workers", "64", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, nullptr},
+    {"replica_preserve_commit_order", "slave_preserve_commit_order", "ON", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, nullptr},
+    {"replica_parallel_type", "slave_parallel_type", "LOGICAL_CLOCK", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, nullptr},
+    {"transaction_write_set_extraction", nullptr, "XXHASH64", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, nullptr},
+    {"binlog_transaction_dependency_tracking", nullptr, "WRITESET", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, nullptr},
     /* See binlog_trusts_creators(). */
-    {TRUST_VARIABLE, NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
+    {TRUST_VARIABLE, nullptr, nullptr, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, nullptr},
     /* The warmers of replicas ask which indexes are read. */
-    {"userstat", NULL, "ON", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
+    {"userstat", nullptr, "ON", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, nullptr},
     /* Whoever only looks whether the port is open counts as an error, and soon the whole node is locked out, for ever. */
-    {"max_connect_errors", NULL, "4294967295", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
+    {"max_connect_errors", nullptr, "4294967295", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, nullptr},
     /* After a promotion all clients arrive together. One that overflows the listen queue may wait for the greeting for ever. */
-    {"back_log", NULL, "65535", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
+    {"back_log", nullptr, "65535", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, nullptr},
 };
 
 static bool is_given(const struct option_row *row)
@@ -129,10 +130,10 @@ static bool is_given(const struct option_row *row)
 
 static const struct option_row *row_find(const char *name)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		if (strcmp(rows[i].name, name) == 0 || (rows[i].alias && strcmp(rows[i].alias, name) == 0))
 			return &rows[i];
-	return NULL;
+	return nullptr;
 }
 
 bool option_is_owned(const char *name)
@@ -165,16 +166,16 @@ static bool value_allowed(const struct option_row *row, const char *value)
 char *persisted_value(const char *auto_cnf, const char *name)
 {
 	_cleanup_free_ char *quoted = str_printf("\"%s\"", name);
-	const char *at = strstr(auto_cnf, quoted), *key = at ? strstr(at, "\"Value\"") : NULL, *colon = key ? strchr(key, ':') : NULL,
-		   *value = colon ? strchr(colon, '"') : NULL;
+	const char *at = strstr(auto_cnf, quoted), *key = at ? strstr(at, "\"Value\"") : nullptr, *colon = key ? strchr(key, ':') : nullptr,
+		   *value = colon ? strchr(colon, '"') : nullptr;
 	if (!at)
-		return NULL;
+		return nullptr;
 	return value ? str_ndup(value + 1, strcspn(value + 1, "\"")) : str_dup("");
 }
 
 const char *option_persisted(const char *auto_cnf)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		const char *const names[] = {rows[i].name, rows[i].alias};
 		for (size_t n = 0; n < 2; n++) {
 			if (!names[n] || is_given(&rows[i]) || rows[i].flavour == GTID_FLAVOUR_MARIADB)
@@ -184,7 +185,7 @@ const char *option_persisted(const char *auto_cnf)
 				return names[n];
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* "--loose-skip-Log_Bin=x" -> log_bin, "0" */
@@ -217,7 +218,7 @@ static const char *option_next(const char **at, size_t *ret_length)
 	size_t n = next ? (size_t)(next - option) : strlen(option);
 	while (n > 2 && isspace((unsigned char)option[n - 1]))
 		n--;
-	*at = next ? next + 1 : NULL;
+	*at = next ? next + 1 : nullptr;
 	*ret_length = n - 2;
 	return option + 2;
 }
@@ -269,7 +270,7 @@ const char *user_options_get(const struct user_options *options, const char *nam
 	for (size_t i = options->count; i > 0; i--)
 		if (strcmp(options->items[i - 1].name, name) == 0)
 			return options->items[i - 1].value;
-	return NULL;
+	return nullptr;
 }
 
 bool user_options_begin(const struct user_options *options, const char *prefix)
@@ -294,7 +295,7 @@ static const struct user_option *row_user_option(const struct option_row *row, c
 	for (size_t i = options->count; i > 0; i--)
 		if (strcmp(options->items[i - 1].name, row->name) == 0 || str_equal(options->items[i - 1].name, row->alias))
 			return &options->items[i - 1];
-	return NULL;
+	return nullptr;
 }
 
 static bool row_applies(const struct option_row *row, const struct dialect *dialect)
@@ -322,7 +323,7 @@ static int tls_check(const struct config *config, const struct user_options *opt
 
 int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options, struct error *err)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		const struct user_option *said = row_user_option(&rows[i], options);
 		if (!row_is_checked(&rows[i]) || !row_applies(&rows[i], dialect) || !said || value_allowed(&rows[i], said->value))
 			continue;
@@ -341,7 +342,7 @@ char *option_contradiction(const char *name, const char *value)
 {
 	const struct option_row *row = row_find(name);
 	if (!row || !row->value || !row_is_checked(row) || value_allowed(row, value))
-		return NULL;
+		return nullptr;
 	if (row->kind == OPTION_BANNED)
 		return str_printf("somebody has set %s=%.64s, but %s", name, value, row->why);
 	return str_printf("somebody has set %s=%.64s: SET GLOBAL %s=%s, because %s", name, value, name, row->value, row->why);
@@ -369,7 +370,7 @@ static const char *row_spelling(const struct option_row *row, const struct diale
 
 static bool appliers_chosen(const struct user_options *options)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		if (rows[i].kind == OPTION_APPLIERS && row_user_option(&rows[i], options))
 			return true;
 	return false;
@@ -378,7 +379,7 @@ static bool appliers_chosen(const struct user_options *options)
 char *option_arguments(const struct dialect *dialect, const struct user_options *options)
 {
 	struct strbuf words = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		const struct option_row *row = &rows[i];
 		const struct user_option *user = row_user_option(row, options);
 		if (!row_applies(row, dialect) || !row->value || row->kind == OPTION_BANNED || (user && row->kind != OPTION_OURS) ||

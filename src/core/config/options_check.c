@@ -28,7 +28,7 @@ int options_foresee_parameters(const struct config *config, const struct user_op
 	const struct {
 		const char *name, *value;
 	} owned[] = {{"datadir", config->datadir}, {"socket", config->socket}, {"port", port}};
-	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++) {
+	for (size_t i = 0; i < countof(owned); i++) {
 		const char *said = user_options_get(options, owned[i].name);
 		if (said && !value_same(said, owned[i].value))
 			return error_because(err, REASON_OPTION_IS_PARAMETER, OCF_ERR_ARGS,
@@ -42,7 +42,7 @@ int options_foresee_parameters(const struct config *config, const struct user_op
 static bool shuts_out(const struct config *config, const char *address)
 {
 	static const char *const inside[] = {"127.0.0.1", "localhost", "::1"};
-	for (size_t i = 0; i < ARRAY_LENGTH(inside); i++)
+	for (size_t i = 0; i < countof(inside); i++)
 		if (str_equal(address, inside[i]))
 			return config->instance.clone_max > 1 && !config->replication_address;
 	return false;
@@ -56,7 +56,7 @@ char *address_contradiction(const struct config *config, const char *address)
 		   ? str_printf(
 			 "no other node can replicate from here: it listens on %s only. Add --bind-address=* to additional_parameters",
 			 address)
-		   : NULL;
+		   : nullptr;
 }
 
 int options_foresee_network(const struct config *config, const struct user_options *options, struct error *err)

@@ -13,7 +13,7 @@ const char *env_get(char *const *env, const char *name)
 	for (; *env; env++)
 		if (strncmp(*env, name, length) == 0 && (*env)[length] == '=')
 			return *env + length + 1;
-	return NULL;
+	return nullptr;
 }
 
 int param_error(const struct param *param, const char *value, const char *wanted, struct error *err)
@@ -63,10 +63,10 @@ int param_parse(const struct param *param, const char *value, void *field, struc
 	case PARAM_PATH:
 		if (*value && (*value != '/' || strstr(value, "/../")))
 			return param_error(param, value, "expected an absolute path", err);
-		str_set(field, *value ? value : NULL);
+		str_set(field, *value ? value : nullptr);
 		return 0;
 	case PARAM_STRING:
-		str_set(field, *value ? value : NULL);
+		str_set(field, *value ? value : nullptr);
 		return 0;
 	case PARAM_PORT:
 		return parse_u64(value, 1, 65535, field) ? 0 : param_error(param, value, "expected a port from 1 to 65535", err);

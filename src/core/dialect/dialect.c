@@ -20,10 +20,10 @@ static bool version_reaches(const struct server_version *v, const struct server_
 
 const struct dialect *dialect_for(const struct server_version *version)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(dialects); i++)
+	for (size_t i = 0; i < countof(dialects); i++)
 		if (version_reaches(version, &dialects[i]->from))
 			return dialects[i];
-	return NULL;
+	return nullptr;
 }
 
 const char *dialect_statement(const struct dialect *dialect, enum statement statement)
@@ -31,7 +31,7 @@ const char *dialect_statement(const struct dialect *dialect, enum statement stat
 	for (; dialect; dialect = dialect->base)
 		if (dialect->statements[statement])
 			return dialect->statements[statement];
-	return NULL;
+	return nullptr;
 }
 
 const char *dialect_plugin_name(const struct dialect *dialect)

@@ -16,7 +16,7 @@ static const char *const mysql_57_administration[] = {
     "GRANT SELECT ON mysql.* TO {user}@'localhost'",
     "GRANT SELECT, INSERT, CREATE ON systole.* TO {user}@'localhost'",
     "GRANT SELECT ON performance_schema.* TO {user}@'localhost'",
-    NULL,
+    nullptr,
 };
 /* SYSTEM_USER: without it the sessions of root and its like cannot be cut. */
 static const char *const mysql_80_administration[] = {
@@ -29,7 +29,7 @@ static const char *const mysql_80_administration[] = {
     "GRANT SELECT ON mysql.* TO {user}@'localhost'",
     "GRANT SELECT, INSERT, CREATE ON systole.* TO {user}@'localhost'",
     "GRANT SELECT ON performance_schema.* TO {user}@'localhost'",
-    NULL,
+    nullptr,
 };
 static const char *const mariadb_administration[] = {
     "CREATE USER IF NOT EXISTS {user}@'localhost' IDENTIFIED BY PASSWORD {hash} PASSWORD EXPIRE NEVER",
@@ -38,7 +38,7 @@ static const char *const mariadb_administration[] = {
     "REPLICATION SLAVE ADMIN, REPLICATION MASTER ADMIN, READ_ONLY ADMIN, CONNECTION ADMIN ON *.* TO {user}@'localhost'",
     "GRANT SELECT ON mysql.* TO {user}@'localhost'",
     "GRANT SELECT, INSERT, CREATE ON systole.* TO {user}@'localhost'",
-    NULL,
+    nullptr,
 };
 /* A dump needs EXECUTE for a view that calls a stored function. The comment keeps grants_missing() from demanding it of every older account. */
 #define FOR_VIEWS "/*! , EXECUTE */"
@@ -51,21 +51,21 @@ static const char *const mysql_57_replication[] = {
     "GRANT REPLICATION SLAVE, PROCESS ON *.* TO {user}@'%'",
     "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT " FOR_VIEWS " /*! , LOCK TABLES */ ON *.* TO {user}@'%'", /* for a dump */
     "GRANT SELECT ON systole.* TO {user}@'%'",
-    NULL,
+    nullptr,
 };
 static const char *const mysql_80_replication[] = {
     "CREATE USER {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
     "GRANT REPLICATION SLAVE, BACKUP_ADMIN, PROCESS, REFERENCES /*! , SELECT */ " FOR_COMPARING
     " ON *.* TO {user}@'%'", /* SELECT: to warm a replica */
     "GRANT SELECT ON systole.* TO {user}@'%'",
-    NULL,
+    nullptr,
 };
 /* A copy of a MariaDB server is a dump over this account, so it reads everything; REPLICATION SLAVE sees all changes anyway. */
 static const char *const mariadb_replication[] = {
     "CREATE USER IF NOT EXISTS {user}@'%' IDENTIFIED BY PASSWORD {hash} {require:raw} PASSWORD EXPIRE NEVER",
     "GRANT REPLICATION SLAVE, BINLOG MONITOR, PROCESS, RELOAD, SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.* TO {user}@'%'",
     "GRANT SHOW DATABASES " FOR_VIEWS " ON *.* TO {user}@'%'", /* for a dump under skip_show_database */
-    NULL,
+    nullptr,
 };
 
 const char *const *dialect_administration_grants(const struct dialect *dialect)
@@ -88,7 +88,7 @@ const char *const *dialect_replication_grants(const struct dialect *dialect)
 static char *privileges_of(const char *grant)
 {
 	struct strbuf out = {0};
-	const char *end = str_starts(grant, "GRANT ") ? strstr(grant, GLOBAL) : NULL, *comment = strstr(grant, " /*");
+	const char *end = str_starts(grant, "GRANT ") ? strstr(grant, GLOBAL) : nullptr, *comment = strstr(grant, " /*");
 	strbuf_add(&out, ",");
 	if (end && comment && comment < end)
 		end = comment;
@@ -123,5 +123,5 @@ char *grants_missing(const char *const *wanted, char *const *shown, size_t count
 				strbuf_addf(&out, "%s%s", out.length ? ", " : "", privilege);
 		}
 	}
-	return out.length ? strbuf_take(&out) : NULL;
+	return out.length ? strbuf_take(&out) : nullptr;
 }

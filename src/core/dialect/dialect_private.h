@@ -1,6 +1,5 @@
 /* dialect_private.h - the rows of the dialect table, and the statements that MySQL and MariaDB have in common. */
-#ifndef SYSTOLE_CORE_DIALECT_DIALECT_PRIVATE_H
-#define SYSTOLE_CORE_DIALECT_DIALECT_PRIVATE_H
+#pragma once
 
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_mark.h"
@@ -207,5 +206,3 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 #define UNGUARDED                                                                                                                 \
 	"SELECT IF(COUNT(*), NULL, @@GLOBAL.plugin_dir) AS found FROM information_schema.plugins WHERE plugin_status = 'ACTIVE' " \
 	"AND plugin_name IN ('systole_kill', 'systole_mysql') AND plugin_version + 0 >= 2"
-
-#endif

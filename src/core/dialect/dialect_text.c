@@ -38,7 +38,7 @@ static const char *arg_find(const struct statement_arg *args, size_t count, cons
 	for (size_t i = 0; i < count; i++)
 		if (strlen(args[i].name) == length && strncmp(args[i].name, name, length) == 0)
 			return args[i].text;
-	return NULL;
+	return nullptr;
 }
 
 char *statement_render(const char *text, const struct statement_arg *args, size_t count, char *(*quote)(void *context, const char *text),
@@ -55,7 +55,7 @@ char *statement_render(const char *text, const struct statement_arg *args, size_
 		const char *value = arg_find(args, count, text + 1, name_length);
 		if (!value || text[1 + length] != '}') {
 			strbuf_clear(&out);
-			return NULL;
+			return nullptr;
 		}
 		if (name_length < length) {
 			strbuf_add(&out, value); /* {name:raw} */
@@ -114,6 +114,6 @@ char *statement_limited(const struct dialect *dialect, const char *text, uint64_
 
 const char *statement_unlimited(const char *text)
 {
-	const char *end = str_starts(text, MARIADB_LIMIT) ? strstr(text, " FOR ") : NULL;
+	const char *end = str_starts(text, MARIADB_LIMIT) ? strstr(text, " FOR ") : nullptr;
 	return end ? end + strlen(" FOR ") : text;
 }

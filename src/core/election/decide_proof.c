@@ -94,7 +94,7 @@ static char *awaited_name(const struct config *config, const struct facts *facts
 			return str_dup(name);
 		at += strlen(name);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns what brings a missing node back, or ends the wait for it. The caller frees. */

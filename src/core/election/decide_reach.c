@@ -148,7 +148,7 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 	/* A voter of two has no others, and without acknowledgements nothing is known to be in their reports; nor at a first start. */
 	bool may_leave_out = facts_voters(config, facts) > 2 && config->durability != DURABILITY_ASYNC && facts->server.data_epoch > 0;
 	bool last_primary = was_last_primary(config, facts);
-	const struct peer_facts *left_out = NULL, *late = NULL;
+	const struct peer_facts *left_out = nullptr, *late = nullptr;
 	uint64_t all = 1, with_data = 1;
 	struct vouchers reached = vouchers_begin(config, facts);
 	struct verdict verdict = empty ? (struct verdict){0} : decide_bound(config, facts);
@@ -222,7 +222,7 @@ struct verdict decide_first(const struct facts *facts)
 	const struct record *newest = facts_record(facts);
 	bool unnumbered = gtid_set_empty(facts->server.executed) && facts->server.user_data == TRI_YES;
 	if (unnumbered && facts->identity.database && !ownership_matches(facts) && facts->accept_data != TRI_YES)
-		return ownership_refusal(facts, NULL, OCF_ERR_GENERIC);
+		return ownership_refusal(facts, nullptr, OCF_ERR_GENERIC);
 	if (!gtid_set_empty(facts->server.executed) || facts->server.user_data == TRI_YES)
 		return (struct verdict){0};
 	if (newest->epoch)

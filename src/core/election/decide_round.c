@@ -78,7 +78,7 @@ static uint64_t epoch_after(const struct config *config, const struct facts *fac
 
 uint64_t facts_epoch_next(const struct config *config, const struct facts *facts)
 {
-	return epoch_after(config, facts, epoch_before(facts, NULL));
+	return epoch_after(config, facts, epoch_before(facts, nullptr));
 }
 
 /* 0: the promise stands. */
@@ -318,7 +318,7 @@ static const char *bound_elsewhere(const struct facts *facts, const struct peer_
 {
 	const struct record *newest = facts_record(facts);
 	bool another = newest->mode == RECORD_ALONE && !str_equal(newest->primary, candidate->name);
-	return another && candidate->data_epoch <= newest->epoch ? newest->primary : NULL;
+	return another && candidate->data_epoch <= newest->epoch ? newest->primary : nullptr;
 }
 
 /* Others than this node and the candidate that have applied all, or may yet say so. */

@@ -79,7 +79,7 @@ static uint64_t reporters(const struct config *config, const struct facts *facts
 	if (empty)
 		return known;
 	uint64_t all = known + witness_is_present(config, facts);
-	return all >= facts_electors(config, facts) ? all : known - without + (witness_stands_in(config, facts) != NULL);
+	return all >= facts_electors(config, facts) ? all : known - without + (witness_stands_in(config, facts) != nullptr);
 }
 
 static uint64_t reporters_needed(const struct config *config, const struct facts *facts)
@@ -103,8 +103,8 @@ static bool votes_and_is_up(const struct peer_facts *peer)
  * but never reports. So the election is judged once more, as if those nodes were down. */
 static const char *needed_in_maintenance(const struct config *config, const struct facts *facts)
 {
-	_cleanup_free_ struct peer_facts *peers = mem_grow(NULL, facts->peer_count + 1, sizeof(*peers));
-	const char *name = NULL;
+	_cleanup_free_ struct peer_facts *peers = mem_grow(nullptr, facts->peer_count + 1, sizeof(*peers));
+	const char *name = nullptr;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		peers[i] = facts->peers[i];
 		if (peers[i].maintenance == TRI_YES && votes_and_is_up(&peers[i])) {
@@ -113,11 +113,11 @@ static const char *needed_in_maintenance(const struct config *config, const stru
 		}
 	}
 	if (!name)
-		return NULL;
+		return nullptr;
 	struct facts without = *facts;
 	without.peers = peers;
 	uint64_t needed = reporters_needed(config, facts);
-	return too_few_are_up(config, &without, needed) && !too_few_are_up(config, facts, needed) ? name : NULL;
+	return too_few_are_up(config, &without, needed) && !too_few_are_up(config, facts, needed) ? name : nullptr;
 }
 
 bool round_lacks_reports(const struct config *config, const struct facts *facts)
@@ -150,7 +150,7 @@ static enum score score_election(const struct config *config, const struct facts
 		return none(reason, REASON_TOO_FEW_NODES, NOT_SYNCED);
 	if (empty && facts->site.name)
 		return none(reason, REASON_LACKS_TRANSACTIONS, facts_adopts(facts) ? FILLED_FROM_OLD : FILLED_FROM_SITE);
-	_cleanup_free_ char *unheard = known < needed && !empty ? why_witness_does_not_stand_in(config, facts) : NULL;
+	_cleanup_free_ char *unheard = known < needed && !empty ? why_witness_does_not_stand_in(config, facts) : nullptr;
 	if (unheard)
 		return none(reason, REASON_TOO_FEW_NODES, unheard);
 	if (known < needed) {

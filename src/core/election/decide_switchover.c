@@ -29,7 +29,7 @@ static const struct peer_facts *older_replica(const struct facts *facts)
 		if ((peer->role == ROLE_REPLICA || peer->role == ROLE_LEAF) && peer->series && peer->series < facts->server.series)
 			return peer;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Writes go on meanwhile, so there is always something left. STEP_NONE: a moment's worth. */
@@ -148,11 +148,11 @@ const char *why_target_gives_back(const struct config *config, const struct fact
 	const struct peer_facts *old = facts_find(facts, facts_record(facts)->primary);
 	if (!str_equal(config->instance.notify_promote, config->instance.node) || facts->local_role != ROLE_REPLICA || !old ||
 	    old->role != ROLE_REPLICA)
-		return NULL;
+		return nullptr;
 	/* Of two voters, none is elected without the other's report. */
 	if (server->has_source == TRI_UNKNOWN)
-		return facts_voters(config, facts) > 2 ? "its server stopped answering during the switchover" : NULL;
+		return facts_voters(config, facts) > 2 ? "its server stopped answering during the switchover" : nullptr;
 	if (server_drained(server) == TRI_NO && (server->applier_error || server->still_ms >= SWITCHOVER_BEHIND_MS))
 		return "its replication stalled during the switchover";
-	return server->has_source == TRI_YES && facts->deadline_near == TRI_YES ? "its server stalled during the switchover" : NULL;
+	return server->has_source == TRI_YES && facts->deadline_near == TRI_YES ? "its server stalled during the switchover" : nullptr;
 }

@@ -37,7 +37,7 @@ static uint64_t promise_to_take_over(const struct config *config, const struct f
  * candidate alone judges whether the primary is only cut off for a moment. */
 static const struct peer_facts *candidate_to_answer(const struct facts *facts)
 {
-	const struct peer_facts *candidate = NULL;
+	const struct peer_facts *candidate = nullptr;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		if (str_equal(peer->report_candidate, peer->name) &&
@@ -49,7 +49,7 @@ static const struct peer_facts *candidate_to_answer(const struct facts *facts)
 
 static struct verdict decide_promise(const struct config *config, const struct facts *facts)
 {
-	const struct peer_facts *candidate = facts->promised ? candidate_to_answer(facts) : NULL;
+	const struct peer_facts *candidate = facts->promised ? candidate_to_answer(facts) : nullptr;
 	struct verdict v = candidate ? verdict_target(STEP_PROMISE, candidate->name, "%s", "") : verdict_step(STEP_SYNCED, "%s", "");
 	v.number = candidate ? candidate->report_epoch : facts->promised ? facts->record.epoch : promise_to_take_over(config, facts);
 	return v.number > facts->promised ? v : (struct verdict){0};

@@ -61,7 +61,7 @@ char *why_rows_dropped(const struct facts *facts)
 		if (peer->generation == GENERATION_SPOILT && source_is(server, peer))
 			return str_printf("it has replicated from %.128s, which may lack rows", peer->name);
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool facts_outdated(const struct facts *facts)

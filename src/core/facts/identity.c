@@ -22,7 +22,7 @@ bool identity_parse(const char *text, struct identity *ret)
 {
 	struct identity identity = {0};
 	uint64_t *const numbers[] = {&identity.database, &identity.cluster, &identity.parent};
-	for (size_t i = 0; text && i < ARRAY_LENGTH(numbers) && number_read(&text, numbers[i]); i++) {
+	for (size_t i = 0; text && i < countof(numbers) && number_read(&text, numbers[i]); i++) {
 		if (!*text) {
 			*ret = identity;
 			return true;
@@ -37,7 +37,7 @@ char *identity_format(const struct identity *identity)
 {
 	const uint64_t numbers[] = {identity->database, identity->cluster, identity->parent};
 	struct strbuf out = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers) && numbers[i]; i++)
+	for (size_t i = 0; i < countof(numbers) && numbers[i]; i++)
 		strbuf_addf(&out, "%s" IDENTITY_FORMAT, i ? ":" : "", (unsigned long long)numbers[i]);
 	return strbuf_take(&out);
 }

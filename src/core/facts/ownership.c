@@ -82,7 +82,7 @@ struct verdict ownership_refusal(const struct facts *facts, const struct peer_fa
 
 const struct identity *ownership_inherited(const struct facts *facts)
 {
-	return facts->identity.database && facts->accept_data != TRI_YES ? &facts->identity : NULL;
+	return facts->identity.database && facts->accept_data != TRI_YES ? &facts->identity : nullptr;
 }
 
 struct identity ownership_identity_wanted(const struct facts *facts)
@@ -125,12 +125,12 @@ static bool state_is_ahead(const struct facts *facts, const struct peer_facts *p
 
 const struct peer_facts *ownership_state_disproved(const struct facts *facts)
 {
-	const struct peer_facts *primary = NULL;
+	const struct peer_facts *primary = nullptr;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].role == ROLE_PRIMARY && (!primary || facts->peers[i].epoch > primary->epoch))
 			primary = &facts->peers[i];
 	if (!primary || !primary->identity.cluster)
-		return NULL;
+		return nullptr;
 	bool foreign = facts->identity.cluster ? facts->identity.cluster != primary->identity.cluster : state_is_ahead(facts, primary);
-	return foreign ? primary : NULL;
+	return foreign ? primary : nullptr;
 }

@@ -456,7 +456,7 @@ static const struct {
 	"Fix what the message names. It disappears within `archive_within`."},
     /* clang-format on */
 };
-_Static_assert(ARRAY_LENGTH(reasons) == REASON_COUNT, "every reason has a row");
+static_assert(countof(reasons) == REASON_COUNT, "every reason has a row");
 
 const char *reason_id(enum reason reason)
 {
@@ -501,7 +501,7 @@ static void paragraph_add(struct strbuf *out, const char *text)
 char *reasons_manual(void)
 {
 	struct strbuf out = {0};
-	for (enum topic topic = 0; topic < ARRAY_LENGTH(topics); topic++) {
+	for (enum topic topic = 0; topic < countof(topics); topic++) {
 		const char *page = topics[topic].page, *slash = strrchr(page, '/');
 		strbuf_addf(&out, "%s## %s\n\nSee also [%s](%s).\n", topic ? "\n" : "", topics[topic].heading, slash ? slash + 1 : page,
 			    page);

@@ -9,14 +9,14 @@
 
 static const char *const mode_names[] = {[RECORD_UNMARKED] = "unmarked", [RECORD_MAJORITY] = "majority", [RECORD_ALONE] = "alone"};
 
-const char *const waiver_names[] = {[WAIVER_NONE] = "none", [WAIVER_FIRST_COPY] = "first-copy", [WAIVER_COMMAND] = "command", NULL};
-const char *const growth_names[] = {[GROWTH_NONE] = "none", [GROWTH_OF_PAIR] = "pair", NULL};
+const char *const waiver_names[] = {[WAIVER_NONE] = "none", [WAIVER_FIRST_COPY] = "first-copy", [WAIVER_COMMAND] = "command", nullptr};
+const char *const growth_names[] = {[GROWTH_NONE] = "none", [GROWTH_OF_PAIR] = "pair", nullptr};
 
 /* The part up to the separator, which is passed over; NULL when there is none. */
 static char *part_take(const char **text, char separator)
 {
 	const char *end = strchr(*text, separator);
-	char *part = end ? str_ndup(*text, (size_t)(end - *text)) : NULL;
+	char *part = end ? str_ndup(*text, (size_t)(end - *text)) : nullptr;
 	if (end)
 		*text = end + 1;
 	return part;
@@ -38,7 +38,7 @@ bool record_parse(const char *text, struct record *ret)
 		return false;
 	_cleanup_free_ char *epoch = part_take(&text, '.'), *version = part_take(&text, ':'), *mode = part_take(&text, ':'),
 			    *voters = part_take(&text, ':');
-	for (size_t i = RECORD_UNMARKED; mode && i < ARRAY_LENGTH(mode_names); i++)
+	for (size_t i = RECORD_UNMARKED; mode && i < countof(mode_names); i++)
 		if (strcmp(mode, mode_names[i]) == 0)
 			record.mode = (enum record_mode)i;
 	if (!epoch || !version || !voters || record.mode == RECORD_UNKNOWN || !parse_u64(epoch, 1, UINT64_MAX / 2, &record.epoch) ||
@@ -54,7 +54,7 @@ bool record_parse(const char *text, struct record *ret)
 char *record_format(const struct record *record)
 {
 	if (!record->epoch)
-		return NULL;
+		return nullptr;
 	return str_printf("%llu.%llu:%s:%llu:%s", (unsigned long long)record->epoch, (unsigned long long)record->version,
 			  mode_names[record->mode], (unsigned long long)record->voters, record->primary);
 }
@@ -95,7 +95,7 @@ char *record_told_format(const struct record *record)
 
 bool record_told_parse(const char *text, struct record *ret)
 {
-	const char *end = text ? strchr(text, ' ') : NULL;
+	const char *end = text ? strchr(text, ' ') : nullptr;
 	_cleanup_free_ char *first = end ? str_ndup(text, (size_t)(end - text)) : str_dup(text);
 	if (!record_parse(first, ret))
 		return false;

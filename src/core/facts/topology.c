@@ -14,7 +14,7 @@ bool facts_lone(const struct config *config)
 
 const struct peer_facts *facts_primary(const struct facts *facts)
 {
-	const struct peer_facts *best = NULL;
+	const struct peer_facts *best = nullptr;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		if (peer->role != ROLE_PRIMARY || (best && peer->epoch <= best->epoch))
@@ -22,7 +22,7 @@ const struct peer_facts *facts_primary(const struct facts *facts)
 		best = peer;
 	}
 	/* Whoever has promised a higher epoch no longer follows a lower one. */
-	return best && best->epoch >= facts->promised ? best : NULL;
+	return best && best->epoch >= facts->promised ? best : nullptr;
 }
 
 bool facts_without_primary(const struct facts *facts)
@@ -37,7 +37,7 @@ bool facts_source_loops(const struct config *config, const struct facts *facts)
 		const struct peer_facts *peer = facts_find(facts, name);
 		if (str_equal(name, config->instance.node))
 			return true;
-		name = peer ? peer->source : NULL;
+		name = peer ? peer->source : nullptr;
 	}
 	return false;
 }
@@ -45,14 +45,14 @@ bool facts_source_loops(const struct config *config, const struct facts *facts)
 const struct peer_facts *facts_source(const struct config *config, const struct facts *facts)
 {
 	const struct peer_facts *primary = facts_primary(facts);
-	const char *name = facts_leaf(facts) ? facts->source : NULL;
+	const char *name = facts_leaf(facts) ? facts->source : nullptr;
 	if (!primary || facts_source_loops(config, facts))
 		return primary;
 	for (size_t hops = 0; name && hops < facts->peer_count; hops++) {
 		const struct peer_facts *peer = facts_find(facts, name);
 		if (peer && peer->reads == TRI_YES && (peer->role == ROLE_REPLICA || peer->role == ROLE_LEAF))
 			return peer;
-		name = peer ? peer->source : NULL;
+		name = peer ? peer->source : nullptr;
 	}
 	return primary;
 }

@@ -67,7 +67,7 @@ static const struct {
     [STEP_SYNCED] = {"synced", false, "it notes what the other node has promised"},
     [STEP_PUBLISH] = {"publish", false, "it publishes its state to the other nodes"},
 };
-_Static_assert(ARRAY_LENGTH(steps) == STEP_COUNT, "every step has a name");
+static_assert(countof(steps) == STEP_COUNT, "every step has a name");
 
 const char *step_name(enum step step)
 {

@@ -138,7 +138,7 @@ const struct record *facts_bound(const struct config *config, const struct facts
 	const struct record *newest = facts_record(facts);
 	/* Whoever wrote the mark of a later epoch was not bound, and all that was taken alone before is in front of that mark. */
 	bool outlived = facts->server.data_epoch > newest->epoch;
-	return newest->mode == RECORD_ALONE && !outlived && !str_equal(newest->primary, config->instance.node) ? newest : NULL;
+	return newest->mode == RECORD_ALONE && !outlived && !str_equal(newest->primary, config->instance.node) ? newest : nullptr;
 }
 
 const struct peer_facts *facts_superseding(const struct facts *facts)
@@ -149,7 +149,7 @@ const struct peer_facts *facts_superseding(const struct facts *facts)
 		    peer->record.epoch > facts->primary_epoch || (peer->role == ROLE_PRIMARY && peer->epoch > facts->primary_epoch))
 			return peer;
 	}
-	return NULL;
+	return nullptr;
 }
 
 const struct record *facts_superseding_record(const struct config *config, const struct facts *facts)
@@ -160,7 +160,7 @@ const struct record *facts_superseding_record(const struct config *config, const
 		    (record->epoch && record->epoch == facts->primary_epoch && !str_equal(record->primary, config->instance.node)))
 			return record;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Rule 13: who acknowledged is not known, so only while nobody else is there than those who stay voters, and whoever is to be a leaf is one:

@@ -26,14 +26,14 @@ const struct peer_facts *witness_recorded(const struct config *config, const str
 {
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (peer_is_witness(&facts->peers[i]) && record_names_witness(facts_record(facts), facts->peers[i].name))
-			return facts_database_voters(config, facts) == 2 ? &facts->peers[i] : NULL;
-	return NULL;
+			return facts_database_voters(config, facts) == 2 ? &facts->peers[i] : nullptr;
+	return nullptr;
 }
 
 const struct peer_facts *witness_ready(const struct config *config, const struct facts *facts)
 {
 	const struct peer_facts *witness = witness_recorded(config, facts);
-	return witness && witness->role == ROLE_WITNESS && witness->promised > 0 ? witness : NULL;
+	return witness && witness->role == ROLE_WITNESS && witness->promised > 0 ? witness : nullptr;
 }
 
 /* A record that names more than three is of a change of the voters. A third database node may have acknowledged commits then. */
@@ -46,7 +46,7 @@ static bool is_of_another_pair(const struct config *config, const struct facts *
 const struct peer_facts *witness_stands_in(const struct config *config, const struct facts *facts)
 {
 	const struct peer_facts *witness = witness_ready(config, facts);
-	return witness && !is_of_another_pair(config, facts) ? witness : NULL;
+	return witness && !is_of_another_pair(config, facts) ? witness : nullptr;
 }
 
 bool witness_has_promised(const struct config *config, const struct facts *facts)
@@ -67,7 +67,7 @@ static const struct peer_facts *witness_running(const struct facts *facts)
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].role == ROLE_WITNESS)
 			return &facts->peers[i];
-	return NULL;
+	return nullptr;
 }
 
 bool witness_is_present(const struct config *config, const struct facts *facts)
@@ -82,7 +82,7 @@ char *why_witness_does_not_stand_in(const struct config *config, const struct fa
 {
 	const struct peer_facts *recorded = witness_recorded(config, facts), *running = witness_running(facts);
 	if (!witness_has_vote(config, facts) || witness_stands_in(config, facts))
-		return NULL;
+		return nullptr;
 	if (!running || (recorded && recorded->role != ROLE_WITNESS))
 		return str_dup("the witness is not running. Start the witness or the other database node");
 	if (!running->promised)
@@ -103,15 +103,15 @@ static const struct peer_facts *replica_running(const struct facts *facts)
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].role == ROLE_REPLICA)
 			return &facts->peers[i];
-	return NULL;
+	return nullptr;
 }
 
 const struct peer_facts *witness_newcomer(const struct config *config, const struct facts *facts)
 {
 	const struct peer_facts *recorded = witness_recorded(config, facts), *running = witness_running(facts);
 	if (!running || !running->promised || (recorded && recorded->role == ROLE_WITNESS))
-		return NULL;
-	return witness_has_vote(config, facts) && replica_running(facts) ? running : NULL;
+		return nullptr;
+	return witness_has_vote(config, facts) && replica_running(facts) ? running : nullptr;
 }
 
 /* Tells whether the replica has stored a record of three voters that names only the pair. From then on it relies neither on fencing nor
@@ -130,6 +130,6 @@ bool witness_name(const struct config *config, const struct facts *facts, struct
 	if (record->voters < 3 || (witness && !replica_expects_witness(facts)))
 		return true;
 	witness = witness ? witness : witness_ready(config, facts);
-	_cleanup_free_ char *entry = witness ? str_printf(WITNESS_PREFIX "%s", witness->name) : NULL;
+	_cleanup_free_ char *entry = witness ? str_printf(WITNESS_PREFIX "%s", witness->name) : nullptr;
 	return !entry || record_name(record, entry);
 }

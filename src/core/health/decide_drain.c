@@ -66,7 +66,7 @@ char *statement_beginning(const char *text)
 			strbuf_addf(&out, "%s%.*s", out.length ? " " : "", length < 64 ? (int)length : 64, at);
 		at += length;
 	}
-	return out.length ? strbuf_take(&out) : NULL;
+	return out.length ? strbuf_take(&out) : nullptr;
 }
 
 char *failover_delay_text(const struct facts *facts)
@@ -74,7 +74,7 @@ char *failover_delay_text(const struct facts *facts)
 	const struct grey_facts *grey = &facts->grey;
 	if (facts->local_role != ROLE_REPLICA || grey->still_ms < STANDS_LONG_MS || grey->lock_ms || facts->source ||
 	    facts->server.applier_error)
-		return NULL;
+		return nullptr;
 	return str_printf("a failover now would wait for %s, which this node is still applying",
 			  grey->statement ? grey->statement : "a large transaction");
 }
@@ -113,7 +113,7 @@ const struct peer_facts *facts_ready_sooner(const struct config *config, const s
 	bool stands = server->still_ms >= STANDS_MS;
 	/* Each gives way once: nodes that did so in turns would never have a primary. And whoever took writes alone is the only one. */
 	if (!left || facts->promotions_failed || facts_record(facts)->mode == RECORD_ALONE)
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		uint64_t theirs = gtid_set_missing_count(peer->held, peer->applied);
@@ -125,5 +125,5 @@ const struct peer_facts *facts_ready_sooner(const struct config *config, const s
 		if (stands ? theirs == 0 : server->left_ms > ELECTION_MS + 2 * (server->left_ms * theirs / left))
 			return peer;
 	}
-	return NULL;
+	return nullptr;
 }

@@ -53,7 +53,7 @@ static const struct {
 	uint64_t voters;
 	uint64_t ill_ms; /* once it has lasted for so long */
 } causes[] = {
-    [CAUSE_NONE] = {STATE_PRIMARY, NULL, 0, 0},
+    [CAUSE_NONE] = {STATE_PRIMARY, nullptr, 0, 0},
     [CAUSE_LOCK] = {WORDS("a client holds a lock"), 0, 0},
     [CAUSE_HANGS] = {WORDS("its disk does not answer"), 2, 0}, /* see DEAD_MS */
     [CAUSE_SLOW] = {WORDS("its disk is slow"), 2, 5000},
@@ -62,7 +62,7 @@ static const struct {
     [CAUSE_BROKEN] = {WORDS("its disk gives errors"), 3, 2000},
     [CAUSE_ENGINE] = {WORDS("it ends no commit"), 3, 0}, /* see WEDGED_MS */
 };
-_Static_assert(ARRAY_LENGTH(causes) == CAUSE_COUNT, "every cause has a word");
+static_assert(countof(causes) == CAUSE_COUNT, "every cause has a word");
 
 /* It does little, and not for want of a processor: who waits for that asks it for little. */
 static bool is_slow(const struct disk_facts *disk)
@@ -222,13 +222,13 @@ const char *stall_word(enum reason id)
 {
 	if (id == REASON_WRITES_LOCKED)
 		return causes[CAUSE_LOCK].word;
-	return id == REASON_WRITES_STALLED ? causes[CAUSE_ENGINE].word : NULL;
+	return id == REASON_WRITES_STALLED ? causes[CAUSE_ENGINE].word : nullptr;
 }
 
 const char *grey_replica_word(const struct facts *facts)
 {
 	/* Alarms know a replica that a backup has made late by the word for that. */
-	return facts_replica_locked(facts) && facts->server.lagging == TRI_YES ? NULL : causes[cause_on_replica(facts)].replica_word;
+	return facts_replica_locked(facts) && facts->server.lagging == TRI_YES ? nullptr : causes[cause_on_replica(facts)].replica_word;
 }
 
 static struct verdict say_full(const struct facts *facts, const char *where, enum ocf_code code)

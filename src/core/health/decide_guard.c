@@ -34,7 +34,7 @@ const char *why_not_in_cluster(const struct guard_facts *facts)
 	if (facts->quorum == TRI_NO && (!facts->fenced || facts->freezes))
 		return "this node has lost quorum";
 	if (facts->fenced)
-		return NULL;
+		return nullptr;
 	/* Where no node is promoted, administrators stop Pacemaker and Corosync on purpose. */
 	bool corosync_missed = facts->unsure_ms >= UNSURE_MS && facts->management != MANAGEMENT_NOWHERE;
 	if (facts->corosync_hangs || corosync_missed)
@@ -42,7 +42,7 @@ const char *why_not_in_cluster(const struct guard_facts *facts)
 	/* Without fencing, Pacemaker takes all resources of a node that has left for stopped, even if that node is in maintenance. */
 	if (facts->pacemaker_gone && facts->management == MANAGEMENT_ELSEWHERE)
 		return "Pacemaker has stopped on this node, which is in maintenance";
-	return NULL;
+	return nullptr;
 }
 
 /* Decides for a primary that does not know whether an election was held. Maintenance is no proof that there was none: an administrator

@@ -168,7 +168,7 @@ char *session_name(const struct session *session, const char *addition)
 char *sessions_head(const struct sessions *sessions, uint64_t queue_s)
 {
 	const struct queue queue = queue_of(sessions, queue_s ? queue_s : 1);
-	const struct session *head = NULL;
+	const struct session *head = nullptr;
 	enum suspicion best = SUSPICION_NONE;
 	size_t suspects = 0;
 	for (size_t i = 0; i < sessions->count; i++) {
@@ -186,7 +186,7 @@ char *sessions_head(const struct sessions *sessions, uint64_t queue_s)
 	if (sessions->prepared_blocks && best != SUSPICION_EXCLUSIVE)
 		return str_dup(HEAD_PREPARED);
 	if (!head)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *addition = str_printf("%s%s", str_starts(head->statement, DUMP_STATEMENT) ? ", a dump" : "",
 						   best < SUSPICION_SHARED && suspects > 1 ? ", probably" : "");
 	return session_name(head, addition);

@@ -39,7 +39,7 @@ const struct pace_replica *pace_find(const struct pace *pace, const char *name)
 	for (size_t i = 0; i < pace->count; i++)
 		if (str_equal(pace->replicas[i].name, name))
 			return &pace->replicas[i];
-	return NULL;
+	return nullptr;
 }
 
 char *pace_format(const struct pace *pace)
@@ -77,7 +77,7 @@ static bool replica_parse(const struct fields *fields, struct pace *pace)
 	struct pace_replica *one = pace_add(pace, name, address, port);
 	one->behind = behind;
 	one->speed = speed;
-	one->missed = fields_get(fields, "missed") != NULL;
+	one->missed = fields_get(fields, "missed") != nullptr;
 	return true;
 }
 
@@ -122,7 +122,7 @@ uint64_t pace_need_ms(const struct pace_replica *replica)
 
 const struct pace_replica *pace_first(const struct pace *pace)
 {
-	const struct pace_replica *first = NULL;
+	const struct pace_replica *first = nullptr;
 	for (size_t i = 0; i < pace->count; i++)
 		if (pace->replicas[i].seen && (!first || pace_need_ms(&pace->replicas[i]) < pace_need_ms(first)))
 			first = &pace->replicas[i];

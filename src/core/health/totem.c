@@ -10,7 +10,7 @@
 
 char *printed_value(const char *text, const char *key)
 {
-	char *value = NULL;
+	char *value = nullptr;
 	for (const char *line = text ? text : ""; *line; line += strcspn(line, "\n"), line += *line == '\n') {
 		const char *at = line + strspn(line, " \t");
 		if (!str_starts(at, key) || !strchr(" \t:", at[strlen(key)]))
@@ -43,10 +43,10 @@ static const char *member_parse(const char *line, struct quorum_member *ret)
 {
 	const char *at = line + strspn(line, " ");
 	if (!parse_digits(&at, &ret->id))
-		return NULL;
+		return nullptr;
 	at += strspn(at, " ");
 	if (!parse_digits(&at, &ret->votes))
-		return NULL;
+		return nullptr;
 	ret->has_device = str_starts(at + strspn(at, " "), "A,V,");
 	return at;
 }

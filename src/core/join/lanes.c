@@ -46,9 +46,9 @@ static struct layout layout_make(const struct round *round)
 {
 	const size_t part_count = round->table_count * LANES_MAX;
 	struct layout layout = {.round = round,
-				.chains = mem_grow(NULL, part_count, sizeof(*layout.chains)),
-				.next = mem_grow(NULL, round->change_count, sizeof(*layout.next))};
-	_cleanup_free_ size_t *chain_of_part = mem_grow(NULL, part_count, sizeof(*chain_of_part));
+				.chains = mem_grow(nullptr, part_count, sizeof(*layout.chains)),
+				.next = mem_grow(nullptr, round->change_count, sizeof(*layout.next))};
+	_cleanup_free_ size_t *chain_of_part = mem_grow(nullptr, part_count, sizeof(*chain_of_part));
 	for (size_t i = 0; i < part_count; i++)
 		chain_of_part[i] = NONE;
 	for (size_t i = 0; i < round->change_count; i++) {

@@ -152,7 +152,7 @@ static void result_add(struct round *round, const struct row_change *like, struc
 static void row_result_add(struct round *round, enum phase phase, const struct row_change *first, const struct row_change *last)
 {
 	const struct slice none = {0};
-	const struct row_change *insertion = NULL, *deletion = NULL;
+	const struct row_change *insertion = nullptr, *deletion = nullptr;
 	for (const struct row_change *row = first; row <= last; row++) {
 		insertion = row->before.length ? insertion : row;
 		deletion = row->after.length ? deletion : row;

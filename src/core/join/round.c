@@ -96,7 +96,7 @@ static struct table_id *id_find(const struct round_offer *offer, uint64_t id)
 	for (size_t i = 0; i < offer->id_count; i++)
 		if (offer->ids[i].id == id)
 			return &offer->ids[i];
-	return NULL;
+	return nullptr;
 }
 
 static bool map_take(struct round_offer *offer, const struct binlog_event *event, bool is_omitted)
@@ -176,7 +176,7 @@ bool round_offer_end(struct round_offer *offer)
 	const bool needs_begin = member->gtid.flavour == GTID_FLAVOUR_MYSQL, has_begin = member->begin.length;
 	const bool is_whole = member->numbering.length && has_begin == needs_begin && member->xid.length;
 	free(offer->ids);
-	offer->ids = NULL;
+	offer->ids = nullptr;
 	if (!offer->is_refused && is_whole && round->change_count > offer->changes_before) {
 		round->last_members[round->member_count++ % LANES_MAX] = *member;
 		return true;

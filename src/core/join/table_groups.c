@@ -33,7 +33,7 @@ struct grouped_table *table_groups_find(const struct table_groups *groups, const
 {
 	const struct grouped_table wanted = {.table = {(char *)schema, (char *)name}};
 	if (!groups->count || !schema || !name)
-		return NULL;
+		return nullptr;
 	return bsearch(&wanted, groups->tables, groups->count, sizeof(wanted), name_order);
 }
 

@@ -192,7 +192,7 @@ char *objects_summary_format(uint64_t at, const char *reference, const struct ob
 static char *words_of(const struct fields *fields, const char *key)
 {
 	const char *value = fields_get(fields, key);
-	char *words = str_empty(value) ? NULL : str_dup(value);
+	char *words = str_empty(value) ? nullptr : str_dup(value);
 	for (char *c = words; c && *c; c++)
 		if (*c == ',')
 			*c = ' ';

@@ -20,7 +20,7 @@ static bool is_ignored(const char *column)
 {
 	/* A password is a part of its own. */
 	static const char *const ignored[] = {"timestamp", "grantor", "password_last_changed", "plugin", "authentication_string"};
-	for (size_t i = 0; i < ARRAY_LENGTH(ignored); i++)
+	for (size_t i = 0; i < countof(ignored); i++)
 		if (strcasecmp(column, ignored[i]) == 0)
 			return true;
 	return false;
@@ -33,7 +33,7 @@ uint64_t object_row_digest(const char *const *names, const char *const *values, 
 		/* An upgrade adds a column for each new privilege, with the value N. */
 		if (str_empty(values[i]) || str_equal(values[i], "N") || is_ignored(names[i]))
 			continue;
-		_cleanup_free_ char *reduced = str_starts(names[i], "printed") ? printed_reduced(values[i]) : NULL;
+		_cleanup_free_ char *reduced = str_starts(names[i], "printed") ? printed_reduced(values[i]) : nullptr;
 		hash = hash_add(hash_add(hash, names[i]), reduced ? reduced : values[i]);
 	}
 	/* Digests are added up, so all bits must depend on all others. */
@@ -98,7 +98,7 @@ void object_list_sort(struct object_list *list)
 
 const struct object *object_list_find(const struct object_list *list, const struct object *object)
 {
-	return list->count ? bsearch(object, list->items, list->count, sizeof(*list->items), part_order) : NULL;
+	return list->count ? bsearch(object, list->items, list->count, sizeof(*list->items), part_order) : nullptr;
 }
 
 struct object_list object_list_mismatches(const struct object_list *wanted, const struct object_list *found)

@@ -104,16 +104,16 @@ static const struct {
 	const char *counters; /* a pattern for what follows Com_ */
 	const char *grant;
 } groups[] = {
-    [GROUP_ACCOUNTS] = {"accounts", ".*_(user|role).*|grant.*|revoke.*|set_password", NULL},
-    [GROUP_SCHEMAS] = {"schemas", "(create|alter)_db", NULL},
-    [GROUP_ROUTINES] = {"routines", "(create|alter)_(procedure|function|package.*)", NULL},
+    [GROUP_ACCOUNTS] = {"accounts", ".*_(user|role).*|grant.*|revoke.*|set_password", nullptr},
+    [GROUP_SCHEMAS] = {"schemas", "(create|alter)_db", nullptr},
+    [GROUP_ROUTINES] = {"routines", "(create|alter)_(procedure|function|package.*)", nullptr},
     [GROUP_VIEWS] = {"views", "create_view|rename_table|alter_table", "GRANT SHOW VIEW ON *.* TO it"},
     [GROUP_TRIGGERS] = {"triggers", "create_trigger|rename_table|alter_table", "GRANT TRIGGER ON *.* TO it"},
     [GROUP_EVENTS] = {"events", "(create|alter)_event", "GRANT EVENT ON *.* TO it"},
-    [GROUP_SEQUENCES] = {"sequences", "(create|alter)_sequence|rename_table", NULL},
-    [GROUP_TABLES] = {"tables", "(create|alter|rename)_table", NULL},
+    [GROUP_SEQUENCES] = {"sequences", "(create|alter)_sequence|rename_table", nullptr},
+    [GROUP_TABLES] = {"tables", "(create|alter|rename)_table", nullptr},
 };
-_Static_assert(ARRAY_LENGTH(groups) == GROUP_COUNT, "each group has a row");
+static_assert(countof(groups) == GROUP_COUNT, "each group has a row");
 
 static unsigned int server_of(const struct server_version *version)
 {
@@ -125,10 +125,10 @@ static unsigned int server_of(const struct server_version *version)
 const struct object_source *object_source_next(const struct server_version *version, enum object_group group,
 					       const struct object_source *after)
 {
-	for (const struct object_source *source = after ? after + 1 : sources; source < sources + ARRAY_LENGTH(sources); source++)
+	for (const struct object_source *source = after ? after + 1 : sources; source < sources + countof(sources); source++)
 		if (source->group == group && (source->servers & server_of(version)))
 			return source;
-	return NULL;
+	return nullptr;
 }
 
 const char *object_group_name(enum object_group group)

@@ -54,7 +54,7 @@ static size_t token_length(const char *text)
 /* Returns how many bytes at the beginning of a token are left out. */
 static size_t omitted_length(const char *text)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(omissions); i++) {
+	for (size_t i = 0; i < countof(omissions); i++) {
 		if (!str_starts(text, omissions[i].text))
 			continue;
 		size_t length = strlen(omissions[i].text);
@@ -166,7 +166,7 @@ static char *line_only_in(const struct table_text *one, const struct table_text 
 			return title;
 		free(title);
 	}
-	return NULL;
+	return nullptr;
 }
 
 char *printed_table_difference(const char *reference, const char *node)
@@ -178,7 +178,7 @@ char *printed_table_difference(const char *reference, const char *node)
 	if (surplus)
 		return str_printf("it has an extra %s", surplus);
 	if (str_equal(wanted.options, found.options))
-		return NULL;
+		return nullptr;
 	bool has_same_partitions = str_equal(strstr(wanted.options, "PARTITIONBY"), strstr(found.options, "PARTITIONBY"));
 	return str_dup(has_same_partitions ? "its options differ" : "its partitions differ");
 }

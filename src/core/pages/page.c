@@ -105,11 +105,11 @@ static bool has_compressed_checksum(const struct page *page, crc32c_function *cr
 	} parts[] = {{AT_NUMBER, AT_LSN}, {AT_TYPE, AT_KEY_VERSION}, {AT_SPACE, page->size}};
 	uint32_t stored = read32(page->bytes + AT_CHECKSUM), by_crc = 0;
 	uLong by_adler = 0;
-	for (size_t i = 0; i < ARRAY_LENGTH(parts); i++)
+	for (size_t i = 0; i < countof(parts); i++)
 		by_crc ^= crc(page->bytes + parts[i].from, parts[i].to - parts[i].from);
 	if (stored == by_crc)
 		return true;
-	for (size_t i = 0; i < ARRAY_LENGTH(parts); i++)
+	for (size_t i = 0; i < countof(parts); i++)
 		by_adler = adler32(by_adler, page->bytes + parts[i].from, (uInt)(parts[i].to - parts[i].from));
 	return stored == by_adler;
 }
@@ -211,7 +211,7 @@ size_t page_size_find(const uint8_t *head, size_t length, crc32c_function *crc, 
 	*ret_why = has_compressed_rows(head, length) ? PAGE_SKIP_COMPRESSED : PAGE_SKIP_FORMAT;
 	if (is_unwritten(head, length))
 		*ret_why = PAGE_SKIP_UNWRITTEN;
-	for (size_t i = 0; i < ARRAY_LENGTH(sizes); i++) {
+	for (size_t i = 0; i < countof(sizes); i++) {
 		for (struct page page = {.bytes = head, .size = sizes[i]}; page.number < length / page.size;
 		     page.number++, page.bytes += page.size) {
 			enum page_skip why;
@@ -268,7 +268,7 @@ bool page_is_doublewrite(const struct page *page, const struct page *list)
 	uint64_t pages = extent_pages(page->size);
 	const uint8_t *blocks = list->bytes + list->size - 186;
 	const uint64_t firsts[] = {pages, 2 * pages, read32(blocks), read32(blocks + 4)};
-	for (size_t i = 0; i < ARRAY_LENGTH(firsts); i++)
+	for (size_t i = 0; i < countof(firsts); i++)
 		if (firsts[i] && page->number >= firsts[i] && page->number < firsts[i] + pages)
 			return true;
 	return false;
@@ -283,7 +283,7 @@ bool page_awaits_rewrite(const struct page *page, uint64_t checkpoint_lsn, uint6
 	const uint32_t lsns[] = {head, read32(page->bytes + page->size - 8), read32(page->bytes + page->size - 4)};
 	if (head == lsns[1] || head == lsns[2])
 		return false;
-	for (size_t i = 0; i < ARRAY_LENGTH(lsns); i++)
+	for (size_t i = 0; i < countof(lsns); i++)
 		if (lsns[i] - (uint32_t)checkpoint_lsn <= current_lsn - checkpoint_lsn)
 			return true;
 	return false;

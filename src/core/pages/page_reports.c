@@ -22,7 +22,7 @@ static void report_add(struct page_reports *reports, uint64_t page)
 
 void page_reports_find(const char *log, struct page_reports *reports)
 {
-	for (size_t i = 0; log && i < ARRAY_LENGTH(leads); i++) {
+	for (size_t i = 0; log && i < countof(leads); i++) {
 		for (const char *at = strstr(log, leads[i]); at; at = strstr(at, leads[i])) {
 			uint64_t page;
 			at += strlen(leads[i]);

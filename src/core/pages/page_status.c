@@ -11,7 +11,7 @@ static const char *const state_words[] = {
     [PAGES_CLEAN] = "clean",
     [PAGES_DAMAGED] = "damaged",
 };
-_Static_assert(ARRAY_LENGTH(state_words) == PAGES_STATE_COUNT, "every state has a word");
+static_assert(countof(state_words) == PAGES_STATE_COUNT, "every state has a word");
 
 static const struct {
 	const char *word, *text;
@@ -26,7 +26,7 @@ static const struct {
     [PAGE_SKIP_UNWRITTEN] = {"unwritten", "the server has yet to write a part of it"},
     [PAGE_SKIP_UNSURE] = {"unsure", "it has a wrong page that the server may not need"},
 };
-_Static_assert(ARRAY_LENGTH(skips) == PAGE_SKIP_COUNT, "every cause has a row");
+static_assert(countof(skips) == PAGE_SKIP_COUNT, "every cause has a row");
 
 const char *pages_state_word(enum pages_state state)
 {

@@ -34,12 +34,12 @@ static const char *beyond_limit(const struct config *config, const struct binlog
 	if (binlogs->scarce == TRI_YES)
 		return "their disk is nearly full";
 	if (binlogs->known != TRI_YES)
-		return NULL;
+		return nullptr;
 	if (binlogs->age_ms > config->binlog_keep_ms)
 		return "the oldest is older than binlog_keep";
 	if (config->binlog_keep_size && binlogs->bytes > config->binlog_keep_size)
 		return "they are larger than binlog_keep_size";
-	return NULL;
+	return nullptr;
 }
 
 struct verdict decide_binlogs(const struct config *config, const struct facts *facts)

@@ -21,7 +21,7 @@ static const struct peer_facts *successor(const struct facts *facts)
 		if (is_whole && works && !str_in_list(facts->differing, peer->name))
 			return peer;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static bool primary_is_damaged(const struct facts *facts)
@@ -92,7 +92,7 @@ static char *rebuild_waits_for(const struct config *config, const struct facts *
 	if (!is_asked && commits_need_this_replica(config, facts))
 		return str_printf("Commits would wait while this node is rebuilt. To allow that: systole rebuild %.64s",
 				  config->instance.node);
-	return other ? str_printf("This node is rebuilt after %.64s", other->name) : NULL;
+	return other ? str_printf("This node is rebuilt after %.64s", other->name) : nullptr;
 }
 
 /* Returns the next step, or the result of a rebuild that has failed or was given up. STEP_NONE: it has to wait. */

@@ -105,7 +105,7 @@ struct verdict decide_follow(const struct config *config, const struct facts *fa
 	const struct peer_facts *primary = facts_primary(facts), *source = facts_source(config, facts);
 	if (!ownership_admits(facts))
 		return decide_foreign(config, facts, primary);
-	struct verdict duplicate = primary ? (struct verdict){0} : decide_duplicate(config, facts, NULL);
+	struct verdict duplicate = primary ? (struct verdict){0} : decide_duplicate(config, facts, nullptr);
 	if (duplicate.step != STEP_NONE)
 		return duplicate;
 	/* The worker may be there to rebuild it. */

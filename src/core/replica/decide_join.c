@@ -128,7 +128,7 @@ const struct peer_facts *facts_without_data(const struct facts *facts)
 		if (peer->data != TRI_YES && (peer->worker == TRI_YES || peer->diverged == TRI_YES))
 			return peer;
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool facts_others_have_all(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
@@ -413,7 +413,7 @@ static struct verdict decide_attach(const struct config *config, const struct fa
 /* Of two servers with one number, each takes the other's transactions for its own and skips them. */
 struct verdict decide_server_id(const struct facts *facts)
 {
-	const struct peer_facts *same = facts->site.server_id == facts->server.server_id ? &facts->site : NULL;
+	const struct peer_facts *same = facts->site.server_id == facts->server.server_id ? &facts->site : nullptr;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].server_id == facts->server.server_id)
 			same = &facts->peers[i];

@@ -49,7 +49,7 @@ static const char *why_not_sound(const struct config *config, const struct facts
 		return "replication has passed over transactions or rows";
 	if (facts->written_here == TRI_YES)
 		return "this replica has executed transactions that it has not received";
-	return NULL;
+	return nullptr;
 }
 
 static uint64_t larger(uint64_t a, uint64_t b)
@@ -113,7 +113,7 @@ struct watch_result watch_result_parse(const char *text)
 {
 	struct watch_result result = {0};
 	struct fields fields = {0};
-	const char *end = text ? strchr(text, '\n') : NULL;
+	const char *end = text ? strchr(text, '\n') : nullptr;
 	if (!end)
 		return result;
 	_cleanup_free_ char *line = str_ndup(text, (size_t)(end - text));

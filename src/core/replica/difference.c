@@ -32,7 +32,7 @@ static bool missing_is_all_of(const char *missing, const char *uuid)
 uint64_t error_number(const char *text)
 {
 	uint64_t number = 0;
-	if (text && (text = strpbrk(text, "0123456789")) != NULL)
+	if (text && (text = strpbrk(text, "0123456789")) != nullptr)
 		(void)parse_digits(&text, &number);
 	return number;
 }
@@ -77,7 +77,7 @@ bool error_shows_divergence(const char *error)
 	    1950,		     /* MariaDB: out of the order of GTIDs */
 	};
 	uint64_t number = error_number(error);
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+	for (size_t i = 0; i < countof(numbers); i++)
 		if (numbers[i] == number)
 			return true;
 	return false;
@@ -211,7 +211,7 @@ const struct peer_facts *difference_reference(const struct facts *facts)
 		return facts_primary(facts);
 	const struct peer_facts *site = &facts->site;
 	bool site_is_later = site->asked == TRI_YES && site->data_epoch_known == TRI_YES && site->data_epoch > facts_record(facts)->epoch;
-	return facts->peers_known == TRI_YES && (facts_on_site(facts) || site_is_later) ? site : NULL;
+	return facts->peers_known == TRI_YES && (facts_on_site(facts) || site_is_later) ? site : nullptr;
 }
 
 /* Tells whether a replica has passed the checks that come before it attaches, and is still attached. */

@@ -24,7 +24,7 @@ static bool error_spares_rows(const char *error)
 	/* The agent may have put its own finding in front of the server's error. */
 	if (strstr(error, "error 1062:") || strstr(error, "error 1032:"))
 		return false;
-	for (size_t i = 0; i < ARRAY_LENGTH(beginnings); i++)
+	for (size_t i = 0; i < countof(beginnings); i++)
 		if (str_starts(error, beginnings[i]))
 			return true;
 	return false;
@@ -76,7 +76,7 @@ bool divergence_is_local_write(const struct facts *facts, const char *errant)
 	if (gtid_set_flavour(server->executed) == GTID_FLAVOUR_MYSQL)
 		return !str_empty(server->uuid) && strstr(errant, server->uuid);
 	_cleanup_free_ char *own = str_printf("-%llu-", (unsigned long long)server->server_id);
-	return strstr(errant, own) != NULL;
+	return strstr(errant, own) != nullptr;
 }
 
 bool divergence_is_logged_incident(const struct server_facts *server)

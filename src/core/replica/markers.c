@@ -12,12 +12,12 @@ static char *gtid_next(const struct server_facts *server)
 		return str_printf("%llu-%llu-%llu", (unsigned long long)server->domain, (unsigned long long)server->server_id,
 				  (unsigned long long)gtid_set_sequence(server->executed, server->domain) + 1);
 	if (server->waiting || !server->uuid)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *text = str_printf("%s:1-%lld", server->uuid, (long long)INT64_MAX - 1);
 	_cleanup_gtid_ struct gtid_set *own = gtid_set_parse(GTID_FLAVOUR_MYSQL, text);
 	_cleanup_free_ char *unused = gtid_set_missing(own, server->executed);
-	const char *colon = unused ? strchr(unused, ':') : NULL;
-	return colon ? str_ndup(unused, (size_t)(colon + 1 - unused) + strspn(colon + 1, "0123456789")) : NULL;
+	const char *colon = unused ? strchr(unused, ':') : nullptr;
+	return colon ? str_ndup(unused, (size_t)(colon + 1 - unused) + strspn(colon + 1, "0123456789")) : nullptr;
 }
 
 char *marker_reason(const struct server_facts *server, bool unproved)
@@ -47,7 +47,7 @@ static int newest_first(const void *a, const void *b)
 
 static bool markers_have(const struct markers *markers, const struct marker *row)
 {
-	const struct marker *same = markers->count ? bsearch(row, markers->rows, markers->count, sizeof(*row), newest_first) : NULL;
+	const struct marker *same = markers->count ? bsearch(row, markers->rows, markers->count, sizeof(*row), newest_first) : nullptr;
 	return same && same->epoch == row->epoch && same->at_s == row->at_s && str_equal(same->reason, row->reason);
 }
 
@@ -72,7 +72,7 @@ static const struct marker *promotion_skipped(const struct markers *markers, con
 		else if (has_later && str_equal(row->reason, MARKER_PROMOTION))
 			return row;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Says that a server has executed something else at the GTID of a marker, or returns NULL. */
@@ -89,7 +89,7 @@ static char *gtid_conflict(const struct gtid_set *executed, const struct markers
 			return str_printf("it has another transaction at GTID %.64s, where the primary has the marker of epoch %llu", text,
 					  (unsigned long long)row->epoch);
 	}
-	return NULL;
+	return nullptr;
 }
 
 char *markers_mismatch(const struct server_facts *server, const struct markers *own, const struct markers *primary)
@@ -100,7 +100,7 @@ char *markers_mismatch(const struct server_facts *server, const struct markers *
 	if (extra)
 		return str_printf("its history has a marker of epoch %llu that the primary's lacks", (unsigned long long)extra->epoch);
 	/* MariaDB counts a transaction that it is applying before its rows can be read. */
-	return server->receiver == THREAD_STOPPED ? gtid_conflict(server->executed, own, primary) : NULL;
+	return server->receiver == THREAD_STOPPED ? gtid_conflict(server->executed, own, primary) : nullptr;
 }
 
 #define OVERTAKEN_MS 3000 /* commits of one group may be counted in another order than they are sent */
@@ -111,11 +111,11 @@ char *target_gap(const struct server_facts *server, const struct peer_facts *pri
 	_cleanup_free_ char *missing = gtid_set_missing(target->position, held);
 	if (gtid_set_flavour(held) != GTID_FLAVOUR_MYSQL || str_empty(missing) || !gtid_set_add(known, target->held) ||
 	    server->receiver != THREAD_RUNNING || !str_equal(server->source_host, primary->address))
-		return NULL;
+		return nullptr;
 	bool overtaken = target->age_ms >= OVERTAKEN_MS && server->received && !gtid_set_contains(known, server->received);
 	/* The primary's own transactions come last, unless it replicates from outside. One that waits is not in its position yet. */
 	_cleanup_free_ char *behind = gtid_set_missing(primary->position, held);
 	bool has_last = behind && primary->uuid && !strstr(behind, primary->uuid) && primary->committing != TRI_YES && !primary->channels;
 	bool idle = target->age_ms >= TARGET_IDLE_MS && gtid_set_contains(target->held, held) && has_last;
-	return overtaken || idle ? str_printf("it lacks %.160s, which replication has passed over", missing) : NULL;
+	return overtaken || idle ? str_printf("it lacks %.160s, which replication has passed over", missing) : nullptr;
 }

@@ -41,11 +41,11 @@ static const struct row data_rows[] = {
     [DATA_INCOMPLETE]   = {"incomplete", "A copy has begun, and is not complete",
 			   {NO,  NO,    READS_NO,        false, false}, {REASON_PROVISIONING, "provisioning is not complete"}},
     [DATA_UNIDENTIFIED] = {"unidentified", "The identity in its data cannot be read",
-			   {NO,  NO,    READS_NO,        false, false}, {REASON_NOT_KNOWN, NULL}},
+			   {NO,  NO,    READS_NO,        false, false}, {REASON_NOT_KNOWN, nullptr}},
     [DATA_FOREIGN]      = {"foreign", "It is of another database or cluster",
-			   {NO,  NO,    READS_NO,        false, false}, {REASON_FOREIGN_DATA, NULL}},
+			   {NO,  NO,    READS_NO,        false, false}, {REASON_FOREIGN_DATA, nullptr}},
     [DATA_OUTDATED]     = {"outdated", "Its GTIDs prove nothing, after RESET MASTER, a dump, a gap or other epoch markers",
-			   {NO,  NO,    READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, NULL}},
+			   {NO,  NO,    READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, nullptr}},
     [DATA_DIVERGED]     = {"diverged", "A comparison with the primary has found a lasting difference",
 			   {NO,  AFTER, READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, DIFFERS}},
     [DATA_DAMAGED]      = {"damaged", "A page in its files has a wrong checksum, or it cannot read a table",
@@ -104,9 +104,9 @@ static const struct row host_rows[] = {
 			   {YES,   YES,   READS_YES,       true,  true},  {0}},
 };
 /* clang-format on */
-_Static_assert(ARRAY_LENGTH(data_rows) == DATA_STATE_COUNT, "every state of the data has a row");
-_Static_assert(ARRAY_LENGTH(link_rows) == LINK_STATE_COUNT, "every state of replication has a row");
-_Static_assert(ARRAY_LENGTH(host_rows) == HOST_STATE_COUNT, "every state of the server has a row");
+static_assert(countof(data_rows) == DATA_STATE_COUNT, "every state of the data has a row");
+static_assert(countof(link_rows) == LINK_STATE_COUNT, "every state of replication has a row");
+static_assert(countof(host_rows) == HOST_STATE_COUNT, "every state of the server has a row");
 
 static struct rights least(struct rights rights, const struct rights *other)
 {
@@ -130,7 +130,7 @@ struct rights standing_rights(const struct standing *standing)
 struct objection standing_objection(const struct standing *standing, bool by_election)
 {
 	const struct row *const rows[] = {&host_rows[standing->host], &data_rows[standing->data], &link_rows[standing->link]};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		enum promotion_right right = by_election ? rows[i]->rights.promotion_by_election : rows[i]->rights.promotion;
 		if (right != PROMOTION_NO)
 			continue;
@@ -235,7 +235,7 @@ static enum data_state data_of(const struct config *config, const struct facts *
 	if (facts->filling == TRI_YES)
 		return DATA_INCOMPLETE;
 	if (facts->server.executed && !ownership_admits(facts)) {
-		const struct verdict refusal = ownership_refusal(facts, NULL, OCF_DEGRADED);
+		const struct verdict refusal = ownership_refusal(facts, nullptr, OCF_DEGRADED);
 		return because(standing, refusal.id == REASON_FOREIGN_DATA ? DATA_FOREIGN : DATA_UNIDENTIFIED, refusal.reason);
 	}
 	if (facts->local_role == ROLE_PRIMARY && facts->damage && facts->server.executed)
@@ -357,8 +357,8 @@ static void table_add(struct strbuf *out, const char *subject, const struct row 
 char *standing_manual(void)
 {
 	struct strbuf out = {0};
-	table_add(&out, "Data", data_rows, ARRAY_LENGTH(data_rows));
-	table_add(&out, "Replication", link_rows, ARRAY_LENGTH(link_rows));
-	table_add(&out, "Server", host_rows, ARRAY_LENGTH(host_rows));
+	table_add(&out, "Data", data_rows, countof(data_rows));
+	table_add(&out, "Replication", link_rows, countof(link_rows));
+	table_add(&out, "Server", host_rows, countof(host_rows));
 	return strbuf_take(&out);
 }

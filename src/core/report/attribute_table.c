@@ -96,7 +96,7 @@ const struct attribute_row attribute_rows[] = {
 	" and the last change of the primary that was told"},
 };
 /* clang-format on */
-_Static_assert(ARRAY_LENGTH(attribute_rows) == ATTRIBUTE_COUNT, "every attribute has a row");
+static_assert(countof(attribute_rows) == ATTRIBUTE_COUNT, "every attribute has a row");
 
 char *attribute_name(const char *resource, enum attribute attribute)
 {

@@ -57,16 +57,16 @@ char *awaited_find(const char *actions, const uint64_t *steps_ms, size_t count)
 		strbuf_clear(&found);
 		strbuf_addf(&found, "%.12s,%.40s,%.40s", name, resource, node);
 	}
-	return found.length ? strbuf_take(&found) : NULL;
+	return found.length ? strbuf_take(&found) : nullptr;
 }
 
 char *awaited_text(const char *awaited)
 {
 	_cleanup_free_ char *action = str_dup(awaited);
-	char *resource = action ? strchr(action, ',') : NULL;
-	char *node = resource ? strchr(resource + 1, ',') : NULL;
+	char *resource = action ? strchr(action, ',') : nullptr;
+	char *node = resource ? strchr(resource + 1, ',') : nullptr;
 	if (!node)
-		return NULL;
+		return nullptr;
 	*resource++ = '\0';
 	*node++ = '\0';
 	return action_text(action, resource, node);

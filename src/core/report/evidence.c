@@ -17,7 +17,7 @@ static char *list_add(const char *list, const char *item)
 {
 	_cleanup_free_ char *plain = str_dup(item);
 	str_plain(plain, ' ');
-	for (char *at = plain; (at = strchr(at, *SEPARATOR)) != NULL;)
+	for (char *at = plain; (at = strchr(at, *SEPARATOR)) != nullptr;)
 		*at = '?';
 	if (str_empty(list))
 		return str_dup(plain);
@@ -33,7 +33,7 @@ static char *list_add(const char *list, const char *item)
 static char *list_next(const char **at)
 {
 	if (str_empty(*at))
-		return NULL;
+		return nullptr;
 	size_t length = strcspn(*at, SEPARATOR);
 	char *item = str_ndup(*at, length);
 	*at += length + strspn(*at + length, SEPARATOR);
@@ -65,7 +65,7 @@ static void rebuild_parse(const char *item, struct rebuilds *rebuilds)
 struct rebuilds evidence_rebuilds(const char *list)
 {
 	struct rebuilds rebuilds = {0};
-	for (char *item; (item = list_next(&list)) != NULL; free(item))
+	for (char *item; (item = list_next(&list)) != nullptr; free(item))
 		rebuild_parse(item, &rebuilds);
 	return rebuilds;
 }
@@ -117,7 +117,7 @@ static void kept_parse(const char *item, struct kept_list *list)
 struct kept_list evidence_kept(const char *list)
 {
 	struct kept_list kept = {0};
-	for (char *item; (item = list_next(&list)) != NULL; free(item))
+	for (char *item; (item = list_next(&list)) != nullptr; free(item))
 		kept_parse(item, &kept);
 	return kept;
 }
@@ -135,5 +135,5 @@ const struct rebuild *evidence_rebuild_of(const struct rebuilds *rebuilds, const
 	for (size_t i = rebuilds->count; i-- > 0;)
 		if (str_equal(rebuilds->items[i].stamp, kept->name))
 			return &rebuilds->items[i];
-	return NULL;
+	return nullptr;
 }

@@ -15,7 +15,7 @@ static const char *const phase_names[] = {
     [PHASE_NOTICED] = "noticed", [PHASE_FENCED] = "fenced", [PHASE_ELECTED] = "elected",
     [PHASE_APPLIED] = "applied", [PHASE_OPENED] = "opened", [PHASE_ADDRESS] = "address",
 };
-_Static_assert(ARRAY_LENGTH(phase_names) == PHASE_COUNT, "one name a phase");
+static_assert(countof(phase_names) == PHASE_COUNT, "one name a phase");
 
 const char *phase_name(enum phase phase)
 {
@@ -25,7 +25,7 @@ const char *phase_name(enum phase phase)
 void change_clear(struct change *change)
 {
 	char *owned[] = {change->from, change->to, change->cause, change->by, change->awaited};
-	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
+	for (size_t i = 0; i < countof(owned); i++)
 		free(owned[i]);
 	*change = (struct change){0};
 }
@@ -78,12 +78,12 @@ uint64_t change_fencing(const struct change *change)
 
 void change_explain(struct change *change, const struct ending *ending)
 {
-	const char *from = change->from, *failure = ending->failure ? strstr(ending->failure, ": ") : NULL;
-	char *cause = NULL;
+	const char *from = change->from, *failure = ending->failure ? strstr(ending->failure, ": ") : nullptr;
+	char *cause = nullptr;
 	bool asked = false;
 	/* What goes wrong on the way of a change that was asked for is not its cause. */
 	if (failure && str_starts(ending->failure, "demote: ") && (ending->standby || ending->left || ending->moved))
-		failure = NULL;
+		failure = nullptr;
 	if (ending->adopted && (!from || !(failure || ending->fenced || ending->gone || ending->moved)))
 		cause = str_printf(ADOPTION "%s", ending->adopted);
 	else if (!from)
@@ -141,18 +141,18 @@ uint64_t change_pause(const struct change *change)
 /* Replaces blanks by ends of lines. */
 static void wrap(char *text, size_t width)
 {
-	char *line = text, *blank = NULL;
+	char *line = text, *blank = nullptr;
 	for (char *at = text; *at; at++) {
 		if (*at == '\n') {
 			line = at + 1;
-			blank = NULL;
+			blank = nullptr;
 		} else if (*at == ' ') {
 			blank = at;
 		}
 		if (blank && (size_t)(at - line) >= width) {
 			*blank = '\n';
 			line = blank + 1;
-			blank = NULL;
+			blank = nullptr;
 		}
 		if (*at == TIE)
 			*at = ' ';
@@ -190,7 +190,7 @@ char *change_pause_text(const struct change *change)
 	uint64_t pause = change_pause(change);
 	_cleanup_free_ char *story = change_story(change, SIZE_MAX);
 	const char *phases = strchr(story, '\n');
-	return pause == PHASE_UNKNOWN || !phases ? NULL
+	return pause == PHASE_UNKNOWN || !phases ? nullptr
 						 : str_printf("Nobody could write for %.2f s: %s.", (double)pause / 1000, phases + 1);
 }
 
@@ -246,7 +246,7 @@ static void change_parse(struct change *change, const char *text)
 		change->closed = fields_get(&fields, "closed");
 		str_set(&change->by, fields_get(&fields, "by"));
 		str_set(&change->awaited, fields_get(&fields, "for"));
-		str_set(&change->cause, cause && cause[2] ? cause + 2 : NULL);
+		str_set(&change->cause, cause && cause[2] ? cause + 2 : nullptr);
 	}
 	fields_clear(&fields);
 }
@@ -266,7 +266,7 @@ char *stamps_between(const char *stamps, const char *from, const char *until)
 
 void history_add(struct history *history, uint64_t epoch, const char *node, const char *reason, int64_t at)
 {
-	struct change *last = history->count ? &history->items[history->count - 1] : NULL;
+	struct change *last = history->count ? &history->items[history->count - 1] : nullptr;
 	while (last && last > history->items && last->epoch > epoch)
 		last--;
 	bool known = last && last->epoch == epoch;
@@ -276,8 +276,8 @@ void history_add(struct history *history, uint64_t epoch, const char *node, cons
 		last->unproved = true;
 	} else if (!known && str_equal(reason, MARKER_PROMOTION)) {
 		history->items = mem_grow(history->items, history->count + 1, sizeof(*history->items));
-		last = history->count ? &history->items[history->count - 1] : NULL;
-		struct change change = {.epoch = epoch, .at = at, .from = last ? str_dup(last->to) : NULL, .to = str_dup(node)};
+		last = history->count ? &history->items[history->count - 1] : nullptr;
+		struct change change = {.epoch = epoch, .at = at, .from = last ? str_dup(last->to) : nullptr, .to = str_dup(node)};
 		for (size_t i = 0; i < PHASE_COUNT; i++)
 			change.took_ms[i] = PHASE_UNKNOWN;
 		history->items[history->count++] = change;

@@ -93,7 +93,8 @@ static char *rare_fields(const struct facts *facts)
 /* A witness has no address. Older agents take it for a node that is missing, and count only its record. */
 static char *witness_text(const struct facts *facts)
 {
-	_cleanup_free_ char *record = facts->promised ? record_fields(&facts->record) : NULL, *identity = identity_field(&facts->identity);
+	_cleanup_free_ char *record = facts->promised ? record_fields(&facts->record) : nullptr,
+			    *identity = identity_field(&facts->identity);
 	return str_printf("v=1 role=witness promised=%llu%s%s systole=" PACKAGE_VERSION, (unsigned long long)facts->promised, identity,
 			  record ? record : "");
 }
@@ -115,7 +116,7 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 	bool confirms = facts->local_role == ROLE_PRIMARY || (leaves_known && !facts_leaf(facts) && facts->promised > 0);
 	/* Its last one as the primary may have reached nobody before it became a leaf. */
 	bool own = str_equal(facts->record.primary, config->instance.node);
-	_cleanup_free_ char *record = confirms || own ? record_fields(&facts->record) : NULL, *rare = rare_fields(facts),
+	_cleanup_free_ char *record = confirms || own ? record_fields(&facts->record) : nullptr, *rare = rare_fields(facts),
 			    *tls = tls_offer_format(&facts->tls);
 	return str_printf("v=1 role=%s epoch=%llu promised=%llu address=%s port=%llu server_id=%llu series=%llu data=%s%s%s%s%s%s%s"
 			  " tls=%s default=majority systole=" PACKAGE_VERSION,
@@ -143,7 +144,7 @@ char *report_text(const struct facts *facts, const char *candidate)
 	_cleanup_free_ char *record = record_fields(&facts->record),
 			    *data = facts->server.data_epoch_known == TRI_YES
 					? str_printf(" data_epoch=%llu", (unsigned long long)facts->server.data_epoch)
-					: NULL;
+					: nullptr;
 	bool reluctant = facts->preference == PREFERENCE_NEVER || facts->preference == PREFERENCE_AVOID || facts->promotions_failed ||
 			 facts->server.filter;
 	return str_printf("v=1 epoch=%llu candidate=%s held=%s applied=%s%s%s%s%s", (unsigned long long)facts->promised, candidate, held,
@@ -210,7 +211,7 @@ const char *peer_version(const struct fields *fields)
 {
 	static const char allowed[] = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.+-~";
 	const char *version = fields_get(fields, "systole");
-	return str_empty(version) || strlen(version) > VERSION_MAX || version[strspn(version, allowed)] ? NULL : version;
+	return str_empty(version) || strlen(version) > VERSION_MAX || version[strspn(version, allowed)] ? nullptr : version;
 }
 
 void peer_report(struct peer_facts *peer, const struct fields *fields, enum gtid_flavour flavour)

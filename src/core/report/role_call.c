@@ -49,8 +49,8 @@ bool role_call_parse(const char *line, struct role_call *ret)
 {
 	size_t role, state;
 	uint64_t epoch, stamp;
-	if (!line || !pair_parse(&line, roles, ARRAY_LENGTH(roles), &role, &epoch) || role == CALL_UNKNOWN ||
-	    !pair_parse(&line, states, ARRAY_LENGTH(states), &state, &stamp))
+	if (!line || !pair_parse(&line, roles, countof(roles), &role, &epoch) || role == CALL_UNKNOWN ||
+	    !pair_parse(&line, states, countof(states), &state, &stamp))
 		return false;
 	*ret = (struct role_call){
 	    .role = (enum call_role)role, .epoch = epoch, .state = (enum call_state)state, .stamp = stamp, .text = str_dup(line)};
@@ -59,7 +59,7 @@ bool role_call_parse(const char *line, struct role_call *ret)
 
 void role_call_clear(struct role_call *call)
 {
-	str_set(&call->text, NULL);
+	str_set(&call->text, nullptr);
 }
 
 const char *why_not_announce(const struct call_facts *facts, bool runs)
@@ -70,7 +70,7 @@ const char *why_not_announce(const struct call_facts *facts, bool runs)
 		return facts->quorum == TRI_NO ? "this node has no quorum" : "Corosync does not answer";
 	if (facts->superseded == TRI_YES)
 		return "the other nodes have held an election";
-	return facts->superseded == TRI_NO || runs ? NULL : "Pacemaker does not answer";
+	return facts->superseded == TRI_NO || runs ? nullptr : "Pacemaker does not answer";
 }
 
 static uint64_t doubled(uint64_t first, uint64_t times, uint64_t most)

@@ -22,24 +22,24 @@ const struct worker_row worker_rows[] = {
     [WORKER_OBJECTS] = {"objects", "compares the replicas' accounts, routines and definitions with the primary's", .marker = "objects-comparer", .expendable = true},
     [WORKER_REHEARSAL] = {"trial", "rehearses a failover", .marker = "rehearsal"},
     [WORKER_HOOK] = {"hook", "calls on_role_change", .marker = "hook", .no_passwords = true},
-    [WORKER_REHOOK] = {"rehook", "starts systole-hook again if that is killed", .marker = NULL},
+    [WORKER_REHOOK] = {"rehook", "starts systole-hook again if that is killed", .marker = nullptr},
     [WORKER_SITE] = {"site", "asks whether the other site has taken over", .marker = "site-watch"},
     [WORKER_DRILL] = {"drill", "carries out a drill", .marker = "drill"},
     [WORKER_UPGRADE] = {"upgrade", "runs mariadb-upgrade", .marker = "upgrade", .no_passwords = true},
     [WORKER_RECOVERY] = {"worker", "recovers or rebuilds the server, or votes for a witness", .marker = "worker"},
-    [WORKER_DONOR] = {"donor", "sends a copy of the data to another node", .marker = NULL, .expendable = true},
-    [WORKER_REMOVER] = {"remove", "removes data that a copy has replaced", .marker = NULL, .no_passwords = true},
-    [WORKER_PURGE] = {"purge", "purges expired binary logs", .marker = NULL},
-    [WORKER_FOLLOWER] = {"follow", "points an external replica to the primary", .marker = NULL},
-    [WORKER_PROBE] = {"probe", "connects to the primary through the virtual IP", .marker = NULL},
-    [WORKER_WATCH] = {"watch", "queries the server while no monitor runs, for the health endpoint and to find replication filters", .marker = NULL},
-    [WORKER_LOST] = {"lost", "asks missing nodes whether this one was declared lost", .marker = NULL},
-    [WORKER_THROTTLE] = {"pace", "throttles commits", .marker = NULL},
-    [WORKER_HISTORY] = {"history", "records a change of the primary", .marker = NULL},
-    [WORKER_NOTIFIER] = {"notify", "looks for what an alert is to tell", .marker = NULL, .expendable = true, .no_passwords = true},
+    [WORKER_DONOR] = {"donor", "sends a copy of the data to another node", .marker = nullptr, .expendable = true},
+    [WORKER_REMOVER] = {"remove", "removes data that a copy has replaced", .marker = nullptr, .no_passwords = true},
+    [WORKER_PURGE] = {"purge", "purges expired binary logs", .marker = nullptr},
+    [WORKER_FOLLOWER] = {"follow", "points an external replica to the primary", .marker = nullptr},
+    [WORKER_PROBE] = {"probe", "connects to the primary through the virtual IP", .marker = nullptr},
+    [WORKER_WATCH] = {"watch", "queries the server while no monitor runs, for the health endpoint and to find replication filters", .marker = nullptr},
+    [WORKER_LOST] = {"lost", "asks missing nodes whether this one was declared lost", .marker = nullptr},
+    [WORKER_THROTTLE] = {"pace", "throttles commits", .marker = nullptr},
+    [WORKER_HISTORY] = {"history", "records a change of the primary", .marker = nullptr},
+    [WORKER_NOTIFIER] = {"notify", "looks for what an alert is to tell", .marker = nullptr, .expendable = true, .no_passwords = true},
 };
 /* clang-format on */
-_Static_assert(ARRAY_LENGTH(worker_rows) == WORKER_COUNT, "every worker has a row");
+static_assert(countof(worker_rows) == WORKER_COUNT, "every worker has a row");
 
 char *workers_manual(void)
 {

@@ -36,7 +36,7 @@ __attribute__((format(printf, 4, 5))) static void say(struct judge *judge, const
 	str_plain(remedy, ' ');
 	struct obstacles *found = &judge->found;
 	found->items = mem_grow(found->items, found->count + 1, sizeof(*found->items));
-	found->items[found->count++] = (struct obstacle){id, blocks, str_dup(text), remedy, NULL};
+	found->items[found->count++] = (struct obstacle){id, blocks, str_dup(text), remedy, nullptr};
 	found->blocking += blocks;
 }
 
@@ -519,7 +519,7 @@ void adoption_clear(struct adoption *adoption)
 				 s->local_accounts,
 				 s->invalid_views,
 				 s->weak_password};
-		for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
+		for (size_t i = 0; i < countof(owned); i++)
 			free(owned[i]);
 		server_facts_clear(&s->facts);
 	}

@@ -19,9 +19,9 @@ void rule_ban(const char *id, const char *resource, const char *of_location, con
 void adopt_bars(const char *name, const char *clone, const char *address, struct words *out)
 {
 	_cleanup_free_ char *role = str_printf(ADOPT_BAR_ID "%s", name), *place = str_printf(ADOPT_ADDRESS_ID "%s", name);
-	rule_ban(role, clone, "", " role=\"Promoted\"", "defined", NULL, out);
+	rule_ban(role, clone, "", " role=\"Promoted\"", "defined", nullptr, out);
 	if (address)
-		rule_ban(place, address, UNPROBED, "", "defined", NULL, out);
+		rule_ban(place, address, UNPROBED, "", "defined", nullptr, out);
 }
 
 char *adopt_ban_id(const char *name, const char *node)

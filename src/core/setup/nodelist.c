@@ -72,13 +72,13 @@ static const char *value_find(const struct conf *conf, size_t node, const char *
 	for (size_t i = conf->count; i-- > 0;)
 		if ((!node || conf->lines[i].node == node) && str_equal(conf->lines[i].path, path))
 			return conf->lines[i].value;
-	return NULL;
+	return nullptr;
 }
 
 static const char *link_address(const struct conf *conf, size_t node, unsigned int link)
 {
 	_cleanup_free_ char *path = str_printf(NODE "/ring%u_addr", link);
-	return node ? value_find(conf, node, path) : NULL;
+	return node ? value_find(conf, node, path) : nullptr;
 }
 
 static const char *node_name(const struct conf *conf, size_t node)

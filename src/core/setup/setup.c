@@ -76,7 +76,7 @@ char *setup_recommended(void)
 {
 	struct strbuf out = {0};
 	actions_each(operation_line, &out);
-	for (size_t i = 0; i < ARRAY_LENGTH(recommended); i++)
+	for (size_t i = 0; i < countof(recommended); i++)
 		strbuf_addf(&out, "%s %s\n", kind_names[recommended[i].kind], recommended[i].text);
 	strbuf_add(&out, "property " FREEZE_PROPERTY "\n");
 	strbuf_add(&out, "timing-property " DELAY_PROPERTY "\nunfenced-stop " UNFENCED_STOP "\nunfenced-address " UNFENCED_ADDRESS "\n");
@@ -94,8 +94,8 @@ char *setup_recommended(void)
 static bool cib_has(const char *cib, const char *attribute, const char *value)
 {
 	_cleanup_free_ char *text = str_printf(" %s=\"%s\"", attribute, value);
-	const char *found = cib ? strstr(cib, text) : NULL;
-	const char *status = found ? strstr(cib, "<status") : NULL;
+	const char *found = cib ? strstr(cib, text) : nullptr;
+	const char *status = found ? strstr(cib, "<status") : nullptr;
 	return found && (!status || found < status);
 }
 
@@ -113,7 +113,7 @@ static bool is_set(const char *cib, const char *text)
 
 static void recommended_add(struct words *words, enum kind kind, const char *before, const char *cib)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(recommended); i++)
+	for (size_t i = 0; i < countof(recommended); i++)
 		if (recommended[i].kind == kind && !is_set(cib, recommended[i].text)) {
 			words_add(words, before);
 			words_add(words, recommended[i].text);
@@ -122,7 +122,7 @@ static void recommended_add(struct words *words, enum kind kind, const char *bef
 
 static void parameters_add(struct words *words, const struct setup *setup)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(recommended); i++) {
+	for (size_t i = 0; i < countof(recommended); i++) {
 		_cleanup_free_ char *name = str_ndup(recommended[i].text, strcspn(recommended[i].text, "=") + 1);
 		if (recommended[i].kind == KIND_PARAMETER && !words_find(&setup->parameters, name))
 			words_add(words, recommended[i].text);
@@ -147,8 +147,8 @@ static void device_add(struct words *words, const struct setup *setup, size_t nu
 {
 	const struct words *device = &setup->devices[number];
 	for (size_t i = first; i < device->count; i++) {
-		const char *word = device->items[i], *secret = hide ? word_secret(word) : NULL;
-		_cleanup_free_ char *hidden = secret ? str_printf("%.*s" HIDDEN, (int)(secret - word), word, number * 100 + i) : NULL;
+		const char *word = device->items[i], *secret = hide ? word_secret(word) : nullptr;
+		_cleanup_free_ char *hidden = secret ? str_printf("%.*s" HIDDEN, (int)(secret - word), word, number * 100 + i) : nullptr;
 		words_add_one(words, hidden ? hidden : word);
 	}
 }
@@ -160,7 +160,7 @@ char *setup_reveal(const struct setup *setup, const char *text, bool xml)
 		for (size_t i = 0; i < setup->devices[number].count; i++) {
 			const char *secret = word_secret(setup->devices[number].items[i]);
 			_cleanup_free_ char *hidden = str_printf(HIDDEN, number * 100 + i);
-			const char *at = secret ? strstr(whole, hidden) : NULL;
+			const char *at = secret ? strstr(whole, hidden) : nullptr;
 			if (!at)
 				continue;
 			_cleanup_free_ char *value = xml ? word_as_xml(secret) : word_quoted(secret);
@@ -184,7 +184,7 @@ char *setup_device_trial(const struct words *device)
 	struct command_line line = {0};
 	struct strbuf input = {0};
 	if (!str_starts(device->items[1], "fence_") || !setup_device_address(device))
-		return NULL;
+		return nullptr;
 	words_add(&line.words, "env PYTHONWARNINGS=ignore"); /* they would stand before the cause */
 	words_add_one(&line.words, device->items[1]);
 	for (size_t i = 2; i < device->count; i++)
@@ -204,9 +204,9 @@ char *setup_mask_command(const struct setup *setup)
 	struct command_line line = {0};
 	static const char *const names[] = {"datadir=", "config=", "port="};
 	struct strbuf given = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		const char *word = words_find(&setup->parameters, names[i]);
-		_cleanup_free_ char *quoted = word ? word_quoted(word) : NULL;
+		_cleanup_free_ char *quoted = word ? word_quoted(word) : nullptr;
 		if (quoted)
 			strbuf_addf(&given, "%s%s", given.text ? " " : "", quoted);
 	}
@@ -291,7 +291,7 @@ static void nodes_prepare(const struct setup *setup, const struct setup_way *way
 	_cleanup_(words_clear) struct words members = setup_members(setup);
 	if (!way->cib)
 		cluster_make(setup, out);
-	struct words *link = way->cib && setup->second_link.count ? line_new(out, "pcs cluster link add") : NULL;
+	struct words *link = way->cib && setup->second_link.count ? line_new(out, "pcs cluster link add") : nullptr;
 	for (size_t i = 0; link && i < members.count; i++)
 		words_take(link, str_printf("%s=%s", members.items[i], setup->second_link.items[i]));
 	if (setup->witness) {
@@ -350,7 +350,7 @@ static void crm_levels(const struct setup *setup, struct command_lines *out)
 const char *setup_old_primary(const struct setup *setup)
 {
 	const char *word = words_find(&setup->parameters, OLD_PRIMARY_WORD);
-	return word && word[strlen(OLD_PRIMARY_WORD)] ? word + strlen(OLD_PRIMARY_WORD) : NULL;
+	return word && word[strlen(OLD_PRIMARY_WORD)] ? word + strlen(OLD_PRIMARY_WORD) : nullptr;
 }
 
 /* They come with the resources: a probe would find the old servers, and their address. */
@@ -359,7 +359,7 @@ static struct words adoption_constraints(const struct setup *setup)
 	struct words all = {0};
 	if (!setup_old_primary(setup))
 		return all;
-	adopt_bars("db", "db-clone", setup->ip ? "vip" : NULL, &all);
+	adopt_bars("db", "db-clone", setup->ip ? "vip" : nullptr, &all);
 	for (size_t i = 0; i < setup->nodes.count; i++)
 		adopt_ban("db", "db-clone", setup->nodes.items[i], &all);
 	/* A witness votes only once it has seen both database nodes, and one of them may be the old primary. */
@@ -403,18 +403,18 @@ static void pcs_commands(const struct setup *setup, const struct setup_way *way,
 	/* pcs asks no sbd for a file. */
 	properties_add(pcs_new(out, file, setup->watchdog ? "property set --force" : "property set"), setup, way->cib);
 	if (!is_set(way->cib, "resource-stickiness"))
-		recommended_add(pcs_new(out, file, "resource defaults update"), KIND_DEFAULT, "", NULL);
+		recommended_add(pcs_new(out, file, "resource defaults update"), KIND_DEFAULT, "", nullptr);
 	struct words *database = pcs_new(out, file, "resource create db ocf:systole:mysql");
 	parameters_add(database, setup);
 	actions_each(action_add, &(struct operations){database, false, setup->fencing == FENCING_NONE});
-	recommended_add(database, KIND_OPERATION, "op", NULL);
+	recommended_add(database, KIND_OPERATION, "op", nullptr);
 	words_add(database, "promotable");
-	recommended_add(pcs_new(out, file, "resource meta db-clone"), KIND_META, "", NULL);
+	recommended_add(pcs_new(out, file, "resource meta db-clone"), KIND_META, "", nullptr);
 	if (setup->ip) {
 		struct words *address = pcs_new(out, file, "resource create vip ocf:heartbeat:IPaddr2");
 		address_add(address, setup);
-		recommended_add(address, KIND_ADDRESS_META, "meta", NULL);
-		recommended_add(address, KIND_ADDRESS_OPERATION, "op", NULL);
+		recommended_add(address, KIND_ADDRESS_META, "meta", nullptr);
+		recommended_add(address, KIND_ADDRESS_OPERATION, "op", nullptr);
 		pcs_new(out, file, "constraint colocation add vip with Promoted db-clone");
 		pcs_new(out, file, "constraint order promote db-clone then start vip symmetrical=false");
 		pcs_new(out, file, "constraint order demote db-clone then stop vip kind=Optional symmetrical=false");
@@ -440,7 +440,7 @@ static void crm_commands(const struct setup *setup, const struct setup_way *way,
 		crm_levels(setup, &lines);
 	properties_add(line_new(&lines, "property"), setup, way->cib);
 	if (!is_set(way->cib, "resource-stickiness"))
-		recommended_add(line_new(&lines, "rsc_defaults"), KIND_DEFAULT, "", NULL);
+		recommended_add(line_new(&lines, "rsc_defaults"), KIND_DEFAULT, "", nullptr);
 	struct words *database = line_new(&lines, "primitive db ocf:systole:mysql params");
 	parameters_add(database, setup);
 	for (size_t i = 0; i < setup->replication.count; i++) {
@@ -449,13 +449,13 @@ static void crm_commands(const struct setup *setup, const struct setup_way *way,
 		words_add(database, set);
 	}
 	actions_each(action_add, &(struct operations){database, true, setup->fencing == FENCING_NONE});
-	recommended_add(database, KIND_OPERATION, "op", NULL);
-	recommended_add(line_new(&lines, "clone db-clone db meta promotable=true"), KIND_META, "", NULL);
+	recommended_add(database, KIND_OPERATION, "op", nullptr);
+	recommended_add(line_new(&lines, "clone db-clone db meta promotable=true"), KIND_META, "", nullptr);
 	if (setup->ip) {
 		struct words *address = line_new(&lines, "primitive vip ocf:heartbeat:IPaddr2 params");
 		address_add(address, setup);
-		recommended_add(address, KIND_ADDRESS_META, "meta", NULL);
-		recommended_add(address, KIND_ADDRESS_OPERATION, "op", NULL);
+		recommended_add(address, KIND_ADDRESS_META, "meta", nullptr);
+		recommended_add(address, KIND_ADDRESS_OPERATION, "op", nullptr);
 		line_new(&lines, "colocation vip-with-primary inf: vip db-clone:Promoted");
 		line_new(&lines, "order vip-after-promotion Mandatory: db-clone:promote vip:start symmetrical=false");
 		line_new(&lines, "order vip-after-demotion Optional: db-clone:demote vip:stop symmetrical=false");
@@ -528,5 +528,5 @@ char *credentials_fill(const char *text, char *const *secrets, size_t count)
 	if (used)
 		return strbuf_take(&out);
 	strbuf_clear(&out);
-	return NULL;
+	return nullptr;
 }

@@ -145,12 +145,12 @@ static const char *const aims[] = {"ip=", "ipaddr=", "ipport=", "plug=", "port="
 static const char *device_tie(const struct words *device)
 {
 	const char *plug = words_find(device, "plug=") ? words_find(device, "plug=") : words_find(device, "port=");
-	return plug ? plug : str_in_list(BOARDS, device->items[1]) ? setup_device_address(device) : NULL;
+	return plug ? plug : str_in_list(BOARDS, device->items[1]) ? setup_device_address(device) : nullptr;
 }
 
 static bool aims_alike(const struct words *a, const struct words *b)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(aims); i++)
+	for (size_t i = 0; i < countof(aims); i++)
 		if (!str_equal(words_find(a, aims[i]), words_find(b, aims[i])))
 			return false;
 	return true;
@@ -181,7 +181,7 @@ static void device_make(struct setup *setup, const struct words *typed, size_t n
 {
 	_cleanup_(words_clear) struct words members = setup_members(setup);
 	struct words device = {0};
-	_cleanup_free_ char *name = each ? str_printf("fence-%s", members.items[node]) : str_dup("fence"), *hosts = NULL;
+	_cleanup_free_ char *name = each ? str_printf("fence-%s", members.items[node]) : str_dup("fence"), *hosts = nullptr;
 	words_add_one(&device, name);
 	words_copy(&device, typed, 0);
 	struct strbuf names = {0};
@@ -202,14 +202,14 @@ static void devices_clear(struct setup *setup)
 	for (size_t i = 0; i < setup->device_count; i++)
 		words_clear(&setup->devices[i]);
 	free(setup->devices);
-	setup->devices = NULL;
+	setup->devices = nullptr;
 	setup->device_count = 0;
 }
 
 static int devices_make(struct setup *setup, const char *text, struct error *err)
 {
 	bool each = true;
-	size_t count = setup->nodes.count + (setup->witness != NULL);
+	size_t count = setup->nodes.count + (setup->witness != nullptr);
 	for (size_t node = 0; each && node < count; node++) {
 		_cleanup_(words_clear) struct words typed = {0};
 		if (braces_deal(text, node, count, &typed, &each, err))
@@ -279,17 +279,17 @@ static int address_take(struct setup *setup, const char *text, struct error *err
 	struct words typed = {0};
 	if (words_split(text, BLANKS, &typed, err))
 		return -1;
-	const char *ip = typed.count ? typed.items[0] : "", *nic = typed.count > 1 ? typed.items[1] : NULL, *slash = strchr(ip, '/');
+	const char *ip = typed.count ? typed.items[0] : "", *nic = typed.count > 1 ? typed.items[1] : nullptr, *slash = strchr(ip, '/');
 	_cleanup_free_ char *alone = slash ? str_ndup(ip, (size_t)(slash - ip)) : str_dup(ip);
 	int rc = 0;
 	if (!typed.count || typed.count > 2)
 		rc = error_set(err, OCF_ERR_ARGS, "expected one address, and at most an interface after it; or " WITHOUT_ADDRESS);
 	else if (!str_equal(ip, WITHOUT_ADDRESS))
-		rc = address_check(setup, alone, slash ? slash + 1 : NULL, nic, err);
+		rc = address_check(setup, alone, slash ? slash + 1 : nullptr, nic, err);
 	bool taken = rc == 0 && !str_equal(ip, WITHOUT_ADDRESS);
-	str_set(&setup->ip, taken ? alone : NULL);
-	str_set(&setup->prefix, taken && slash ? slash + 1 : NULL);
-	str_set(&setup->nic, taken ? nic : NULL);
+	str_set(&setup->ip, taken ? alone : nullptr);
+	str_set(&setup->prefix, taken && slash ? slash + 1 : nullptr);
+	str_set(&setup->nic, taken ? nic : nullptr);
 	words_clear(&typed);
 	return rc;
 }
@@ -305,7 +305,8 @@ static int parameter_check(const char *word, struct error *err)
 
 int setup_config(const struct setup *setup, struct config *ret, struct error *err)
 {
-	_cleanup_(words_clear) struct words env = parameters_over((char *[]){(char *)"OCF_RESOURCE_INSTANCE=db", NULL}, &setup->parameters);
+	_cleanup_(words_clear) struct words env =
+	    parameters_over((char *[]){(char *)"OCF_RESOURCE_INSTANCE=db", nullptr}, &setup->parameters);
 	for (size_t i = 0; i < setup->parameters.count; i++)
 		if (parameter_check(setup->parameters.items[i], err))
 			return -1;
@@ -340,12 +341,12 @@ int setup_take(struct setup *setup, enum setup_question question, const char *te
 	switch (question) {
 	case SETUP_NODES:
 		words_clear(&setup->nodes);
-		str_set(&setup->witness, NULL);
+		str_set(&setup->witness, nullptr);
 		return nodes_take(setup, text, err);
 	case SETUP_WITNESS:
 		return witness_take(setup, text, err);
 	case SETUP_SECOND_LINK:
-		return addresses_parse(text, setup->nodes.count + (setup->witness != NULL), &setup->second_link, err);
+		return addresses_parse(text, setup->nodes.count + (setup->witness != nullptr), &setup->second_link, err);
 	case SETUP_REPLICATION:
 		return addresses_parse(text, setup->nodes.count, &setup->replication, err);
 	case SETUP_FENCING:
@@ -387,13 +388,13 @@ char *setup_meaning(const struct setup *setup)
 void setup_clear(struct setup *setup)
 {
 	words_clear(&setup->nodes);
-	str_set(&setup->witness, NULL);
+	str_set(&setup->witness, nullptr);
 	words_clear(&setup->second_link);
 	words_clear(&setup->replication);
 	words_clear(&setup->parameters);
 	devices_clear(setup);
-	str_set(&setup->ip, NULL);
-	str_set(&setup->prefix, NULL);
-	str_set(&setup->nic, NULL);
+	str_set(&setup->ip, nullptr);
+	str_set(&setup->prefix, nullptr);
+	str_set(&setup->nic, nullptr);
 	*setup = (struct setup){0};
 }

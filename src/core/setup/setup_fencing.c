@@ -11,7 +11,7 @@ static bool has_element(const char *cib, const char *begins, const char *part, b
 {
 	for (const char *at = cib; at && (at = strstr(at, begins)); at++) {
 		_cleanup_free_ char *element = str_ndup(at, strcspn(at, ">"));
-		if ((strstr(element, part) != NULL) == with)
+		if ((strstr(element, part) != nullptr) == with)
 			return true;
 	}
 	return false;

@@ -21,5 +21,5 @@ const char *setup_option_overriding(const struct user_options *all, const char *
 		return SETUP_EXPIRY;
 	if (str_in_list(additional_parameters, SETUP_TRUST) && options_count(all, TRUST_VARIABLE) > 1)
 		return SETUP_TRUST;
-	return NULL;
+	return nullptr;
 }

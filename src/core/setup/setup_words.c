@@ -13,7 +13,7 @@ void words_take(struct words *words, char *word)
 {
 	words->items = mem_grow(words->items, words->count + 2, sizeof(*words->items));
 	words->items[words->count++] = word;
-	words->items[words->count] = NULL;
+	words->items[words->count] = nullptr;
 }
 
 void words_add_one(struct words *words, const char *word)
@@ -41,7 +41,7 @@ const char *words_find(const struct words *words, const char *prefix)
 	for (size_t i = 0; i < words->count; i++)
 		if (str_starts(words->items[i], prefix))
 			return words->items[i];
-	return NULL;
+	return nullptr;
 }
 
 int words_split(const char *text, const char *separators, struct words *ret, struct error *err)
@@ -79,10 +79,10 @@ void words_clear(struct words *words)
 const char *word_secret(const char *word)
 {
 	const char *equals = strchr(word, '=');
-	_cleanup_free_ char *name = equals ? str_ndup(word, (size_t)(equals - word)) : NULL;
+	_cleanup_free_ char *name = equals ? str_ndup(word, (size_t)(equals - word)) : nullptr;
 	/* password, passwd, snmp_priv_passwd, secret_key; but password_script names a file. */
 	return name && !strstr(name, "_script") && (strstr(name, "passw") || strstr(name, "secret") || strstr(name, "token")) ? equals + 1
-															      : NULL;
+															      : nullptr;
 }
 
 /* Quoted behind the equals sign, as people write it. */
@@ -159,9 +159,9 @@ char *line_value(const char *text, const char *key)
 			continue;
 		line += strlen(key) + 1;
 		size_t length = strcspn(line, "\n");
-		return length ? str_ndup(line, length) : NULL;
+		return length ? str_ndup(line, length) : nullptr;
 	}
-	return NULL;
+	return nullptr;
 }
 
 char *words_joined(const struct words *words)

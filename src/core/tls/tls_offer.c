@@ -42,7 +42,7 @@ struct tls_offer tls_offer_parse(const char *word)
 			offer.known = true;
 			offer.level = level;
 		}
-	const char *digits = word ? strstr(word, CA_FLAG) : NULL;
+	const char *digits = word ? strstr(word, CA_FLAG) : nullptr;
 	uint64_t ca = 0;
 	if (digits)
 		digits += strlen(CA_FLAG);

@@ -52,7 +52,7 @@ static const struct {
     [OPERATION_KEYS] = {"Corosync", "reading the keys"},
     [OPERATION_QUORUM] = {"Corosync", "asking for quorum"},
 };
-_Static_assert(ARRAY_LENGTH(operations) == OPERATION_COUNT, "one row an operation");
+static_assert(countof(operations) == OPERATION_COUNT, "one row an operation");
 
 static struct {
 	pid_t pid;   /* 0: none */
@@ -79,7 +79,7 @@ static void speaker_end(void)
 		/* Its end of the socket closes when it dies. Bounded: a process that waits for a dead disk, maybe the one with the module, does
 		 * not even take SIGKILL. Then it is left to whoever reaps the agent. */
 		if (poll(&end, 1, REAP_MS) > 0)
-			waitpid(speaker.pid, NULL, 0);
+			waitpid(speaker.pid, nullptr, 0);
 	}
 	close(speaker.fd);
 	speaker.pid = 0;
@@ -122,8 +122,8 @@ void cluster_begin(bool quorum)
 /* Ends the speaker: after a late or broken answer the next one could not be told from it. */
 static int give_up(enum operation operation, const char *name, int reason, struct error *err)
 {
-	const char *subject = name != NULL ? name : "";
-	const char *blank = name != NULL ? " " : "";
+	const char *subject = name != nullptr ? name : "";
+	const char *blank = name != nullptr ? " " : "";
 
 	speaker_end();
 	if (reason == ETIMEDOUT)
@@ -139,7 +139,7 @@ static int call_for(const char *node, enum operation operation, int detail, cons
 {
 	_cleanup_message_ struct message request = {.header = {.verb = (int32_t)operation, .detail = detail}};
 	uint64_t begin_ms = clock_now_ms();
-	const char *sentence = NULL;
+	const char *sentence = nullptr;
 
 	if (deadline_ms > begin_ms + CALL_MS)
 		deadline_ms = begin_ms + CALL_MS;
@@ -150,18 +150,18 @@ static int call_for(const char *node, enum operation operation, int detail, cons
 	message_put(&request, node);
 	if (message_send(speaker.fd, &request, deadline_ms) < 0 || message_receive(speaker.fd, ret_reply, deadline_ms) < 0)
 		return give_up(operation, name, errno, err);
-	log_trace("%s %s: %s after %" PRIu64 " ms", operations[operation].what, name != NULL ? name : "",
+	log_trace("%s %s: %s after %" PRIu64 " ms", operations[operation].what, name != nullptr ? name : "",
 		  ret_reply->header.verb == 0 ? "answered" : "failed", clock_now_ms() - begin_ms);
 	if (ret_reply->header.verb == 0)
 		return 0;
 	message_get(ret_reply, &sentence);
-	return error_set(err, (enum ocf_code)ret_reply->header.detail, "%s", sentence != NULL ? sentence : "the cluster module failed");
+	return error_set(err, (enum ocf_code)ret_reply->header.detail, "%s", sentence != nullptr ? sentence : "the cluster module failed");
 }
 
 static int call(enum operation operation, int detail, const char *name, const char *value, struct message *ret_reply, uint64_t deadline_ms,
 		struct error *err)
 {
-	return call_for(NULL, operation, detail, name, value, ret_reply, deadline_ms, err);
+	return call_for(nullptr, operation, detail, name, value, ret_reply, deadline_ms, err);
 }
 
 static int values_ask(enum operation operation, const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err)
@@ -170,7 +170,7 @@ static int values_ask(enum operation operation, const char *name, struct attr_va
 	struct attr_values values = {0};
 	const char *node, *value;
 
-	if (call(operation, 0, name, NULL, &reply, deadline_ms, err) < 0)
+	if (call(operation, 0, name, nullptr, &reply, deadline_ms, err) < 0)
 		return -1;
 	while (message_get(&reply, &node) && message_get(&reply, &value)) {
 		values.items = mem_grow(values.items, values.count + 1, sizeof(*values.items));
@@ -193,10 +193,11 @@ int cluster_attr_permanent(const char *name, struct attr_values *ret_values, uin
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_message_ struct message reply = {0};
-	const char *notified = NULL, *loose = NULL, *led = NULL, *first = NULL, *unfenced = NULL, *freezes = NULL, *places = NULL;
-	const char *hazard = NULL, *halted = NULL, *addresses = NULL, *lost = NULL;
+	const char *notified = nullptr, *loose = nullptr, *led = nullptr, *first = nullptr, *unfenced = nullptr, *freezes = nullptr,
+		   *places = nullptr;
+	const char *hazard = nullptr, *halted = nullptr, *addresses = nullptr, *lost = nullptr;
 
-	if (call(OPERATION_CLONE, 0, resource, NULL, &reply, deadline_ms, err) < 0)
+	if (call(OPERATION_CLONE, 0, resource, nullptr, &reply, deadline_ms, err) < 0)
 		return -1;
 	message_get(&reply, &notified);
 	message_get(&reply, &loose);
@@ -210,15 +211,15 @@ int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t dead
 	message_get(&reply, &addresses);
 	message_get(&reply, &lost);
 	*ret = (struct cluster_clone){(uint64_t)reply.header.detail,
-				      notified != NULL,
+				      notified != nullptr,
 				      str_dup(loose),
 				      str_dup(led),
 				      str_dup(first),
-				      unfenced != NULL,
-				      freezes != NULL,
+				      unfenced != nullptr,
+				      freezes != nullptr,
 				      str_dup(places),
 				      str_dup(hazard),
-				      halted != NULL,
+				      halted != nullptr,
 				      str_dup(addresses),
 				      str_dup(lost)};
 	return 0;
@@ -228,9 +229,9 @@ int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t dead
 static int text_ask(enum operation operation, const char *name, char **ret_text, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_message_ struct message reply = {0};
-	const char *text = NULL;
+	const char *text = nullptr;
 
-	if (call(operation, 0, name, NULL, &reply, deadline_ms, err) < 0)
+	if (call(operation, 0, name, nullptr, &reply, deadline_ms, err) < 0)
 		return -1;
 	message_get(&reply, &text);
 	*ret_text = str_dup(text);
@@ -266,7 +267,7 @@ int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_
 int cluster_score_set(const char *resource, const char *score, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_free_ char *name = str_printf("master-%s", resource);
-	_cleanup_free_ char *now = NULL;
+	_cleanup_free_ char *now = nullptr;
 
 	if (attr_local(name, &now, deadline_ms, err) < 0)
 		return -1;
@@ -298,7 +299,7 @@ enum quorum cluster_quorum(uint64_t deadline_ms)
 	_cleanup_message_ struct message reply = {0};
 	struct error err = {0};
 
-	if (call(OPERATION_QUORUM, 0, NULL, NULL, &reply, deadline_ms, &err) < 0) {
+	if (call(OPERATION_QUORUM, 0, nullptr, nullptr, &reply, deadline_ms, &err) < 0) {
 		log_trace("quorum is unknown: %s", err.sentence);
 		return QUORUM_UNKNOWN;
 	}
@@ -316,9 +317,9 @@ enum quorum cluster_quorum(uint64_t deadline_ms)
 int cluster_node_local(char **ret_name, uint64_t *ret_id, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_message_ struct message reply = {0};
-	const char *name = NULL;
+	const char *name = nullptr;
 
-	if (call(OPERATION_NODE_LOCAL, 0, NULL, NULL, &reply, deadline_ms, err) < 0)
+	if (call(OPERATION_NODE_LOCAL, 0, nullptr, nullptr, &reply, deadline_ms, err) < 0)
 		return -1;
 	message_get(&reply, &name);
 	*ret_name = str_dup(name);
@@ -330,7 +331,7 @@ int cluster_node_purge(const char *name, uint64_t deadline_ms, struct error *err
 {
 	_cleanup_message_ struct message reply = {0};
 
-	return call(OPERATION_NODE_PURGE, 0, name, NULL, &reply, deadline_ms, err);
+	return call(OPERATION_NODE_PURGE, 0, name, nullptr, &reply, deadline_ms, err);
 }
 
 int cluster_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, uint64_t deadline_ms, struct error *err)
@@ -339,7 +340,7 @@ int cluster_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, u
 	struct cluster_nodes nodes = {0};
 	const char *name, *member, *joining, *clean, *idle, *failure, *failed_at;
 
-	if (call(OPERATION_NODES, 0, NULL, resource, &reply, deadline_ms, err) < 0)
+	if (call(OPERATION_NODES, 0, nullptr, resource, &reply, deadline_ms, err) < 0)
 		return -1;
 	while (message_get(&reply, &name) && message_get(&reply, &member) && message_get(&reply, &joining) && message_get(&reply, &clean) &&
 	       message_get(&reply, &idle) && message_get(&reply, &failure) && message_get(&reply, &failed_at)) {
@@ -366,7 +367,7 @@ int cluster_property_get(const char *name, char **ret_value, uint64_t deadline_m
 
 int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 {
-	return text_ask(OPERATION_CIB, NULL, ret_text, deadline_ms, err);
+	return text_ask(OPERATION_CIB, nullptr, ret_text, deadline_ms, err);
 }
 
 int cluster_other_actions(const char *resource, char **ret_text, uint64_t deadline_ms, struct error *err)
@@ -385,7 +386,7 @@ int cluster_nobody_joins(uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
 
-	if (cluster_nodes_query(NULL, &nodes, deadline_ms, err) < 0)
+	if (cluster_nodes_query(nullptr, &nodes, deadline_ms, err) < 0)
 		return -1;
 	for (size_t i = 0; i < nodes.count; i++)
 		if (nodes.items[i].joining)
@@ -396,7 +397,7 @@ int cluster_nobody_joins(uint64_t deadline_ms, struct error *err)
 int cluster_property_set(const char *name, const char *value, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_message_ struct message reply = {0};
-	_cleanup_free_ char *now = NULL;
+	_cleanup_free_ char *now = nullptr;
 
 	if (cluster_property_get(name, &now, deadline_ms, err) < 0)
 		return -1;

@@ -54,38 +54,36 @@ static void attrd_forget_reply(void)
 void attrd_close(void)
 {
 	attrd_forget_reply();
-	if (attrd.api == NULL)
+	if (attrd.api == nullptr)
 		return;
 	pcmk_disconnect_ipc(attrd.api);
 	pcmk_free_ipc_api(attrd.api);
-	attrd.api = NULL;
+	attrd.api = nullptr;
 }
 
 static void take_pairs(const struct attrd_reply *reply)
 {
 	if (reply->type != ATTRD_REPLY_QUERY)
 		return;
-	for (const GList *item = reply->pairs; item != NULL; item = item->next) {
+	for (const GList *item = reply->pairs; item != nullptr; item = item->next) {
 		const struct attrd_pair *pair = item->data;
 		struct attr_values *values = &attrd.values;
 
 		/* A deleted attribute stays known without a value. */
-		if (pair->node == NULL || pair->value == NULL)
+		if (pair->node == nullptr || pair->value == nullptr)
 			continue;
 		values->items = mem_grow(values->items, values->count + 1, sizeof(*values->items));
 		values->items[values->count++] = (struct attr_value){.node = str_dup(pair->node), .value = str_dup(pair->value)};
 	}
 }
 
-static void on_event(pcmk_ipc_api_t *api, enum pcmk_ipc_event event, crm_exit_t status, void *data, void *user_data)
+static void on_event(pcmk_ipc_api_t *, enum pcmk_ipc_event event, crm_exit_t status, void *data, void *)
 {
-	(void)api;
-	(void)user_data;
 	if (event != pcmk_ipc_event_reply)
 		return;
 	attrd.replied = true;
 	attrd.status = status;
-	if (status == CRM_EX_OK && data != NULL)
+	if (status == CRM_EX_OK && data != nullptr)
 		take_pairs(data);
 }
 
@@ -95,12 +93,12 @@ static int attrd_open(void)
 	int rc;
 
 	attrd_forget_reply();
-	if (attrd.api != NULL)
+	if (attrd.api != nullptr)
 		return pcmk_rc_ok;
 	rc = pcmk_new_ipc_api(&attrd.api, pcmk_ipc_attrd);
 	if (rc != pcmk_rc_ok)
 		return rc;
-	pcmk_register_ipc_callback(attrd.api, on_event, NULL);
+	pcmk_register_ipc_callback(attrd.api, on_event, nullptr);
 	return pcmk_connect_ipc(attrd.api, pcmk_ipc_dispatch_sync);
 }
 
@@ -122,7 +120,7 @@ static int send_query(const struct ask *ask)
 
 static int send_update(const struct ask *ask)
 {
-	return pcmk__attrd_api_update(attrd.api, ask->node, ask->name, ask->value, NULL, NULL, NULL, ask->options);
+	return pcmk__attrd_api_update(attrd.api, ask->node, ask->name, ask->value, nullptr, nullptr, nullptr, ask->options);
 }
 
 static int send_refresh(const struct ask *ask)
@@ -133,7 +131,7 @@ static int send_refresh(const struct ask *ask)
 /* A connection that was open before may belong to a daemon that has been restarted since: that one is tried a second time, anew. */
 static int ask(const struct ask *ask, struct error *err)
 {
-	bool was_open = attrd.api != NULL;
+	bool was_open = attrd.api != nullptr;
 
 	for (;;) {
 		int rc = attrd_open();
@@ -161,7 +159,7 @@ static int query(const char *name, const char *node, uint32_t options, struct er
 
 int pacemaker_attr_query(const char *name, struct attr_values *ret_values, struct error *err)
 {
-	if (query(name, NULL, ATTRD_QUERY_ALL, err) < 0)
+	if (query(name, nullptr, ATTRD_QUERY_ALL, err) < 0)
 		return -1;
 	*ret_values = attrd.values;
 	attrd.values = (struct attr_values){0};
@@ -172,7 +170,7 @@ int pacemaker_attr_local(const char *name, char **ret_value, struct error *err)
 {
 	if (query(name, "localhost", 0, err) < 0)
 		return -1;
-	*ret_value = attrd.values.count > 0 ? str_dup(attrd.values.items[0].value) : NULL;
+	*ret_value = attrd.values.count > 0 ? str_dup(attrd.values.items[0].value) : nullptr;
 	return 0;
 }
 

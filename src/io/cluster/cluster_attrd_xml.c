@@ -15,11 +15,11 @@ static crm_ipc_t *attrd; /* NULL: not connected */
 
 void attrd_close(void)
 {
-	if (attrd == NULL)
+	if (attrd == nullptr)
 		return;
 	crm_ipc_close(attrd);
 	crm_ipc_destroy(attrd);
-	attrd = NULL;
+	attrd = nullptr;
 }
 
 static void message_free(xmlNode **message)
@@ -31,7 +31,7 @@ static void message_free(xmlNode **message)
 /* What is NULL is left out, here and wherever something is added. */
 static xmlNode *request_new(const char *task, const char *name)
 {
-	xmlNode *request = create_xml_node(NULL, "request");
+	xmlNode *request = create_xml_node(nullptr, "request");
 
 	crm_xml_add(request, "t", "attrd");
 	crm_xml_add(request, "src", "systole");
@@ -43,7 +43,7 @@ static xmlNode *request_new(const char *task, const char *name)
 /* 0, or a negative errno value. */
 static int exchange(xmlNode *request, xmlNode **ret_reply)
 {
-	if (attrd == NULL && ((attrd = crm_ipc_new("attrd", 0)) == NULL || !crm_ipc_connect(attrd)))
+	if (attrd == nullptr && ((attrd = crm_ipc_new("attrd", 0)) == nullptr || !crm_ipc_connect(attrd)))
 		return errno ? -errno : -ENOTCONN;
 	int rc = crm_ipc_send(attrd, request, crm_ipc_client_response, 0, ret_reply);
 
@@ -53,7 +53,7 @@ static int exchange(xmlNode *request, xmlNode **ret_reply)
 /* A connection that was open before may belong to a daemon that has been restarted since: that one is tried a second time, anew. */
 static int ask(xmlNode *request, xmlNode **ret_reply, struct error *err)
 {
-	for (bool was_open = attrd != NULL;; was_open = false) {
+	for (bool was_open = attrd != nullptr;; was_open = false) {
 		int rc = exchange(request, ret_reply);
 
 		if (rc == 0)
@@ -67,20 +67,20 @@ static int ask(xmlNode *request, xmlNode **ret_reply, struct error *err)
 /* node NULL: of all nodes. */
 static int query(const char *name, const char *node, struct attr_values *ret, struct error *err)
 {
-	_cleanup_message_ xmlNode *request = request_new("query", name), *reply = NULL;
+	_cleanup_message_ xmlNode *request = request_new("query", name), *reply = nullptr;
 	struct attr_values values = {0};
 
 	crm_xml_add(request, "attr_host", node);
 	if (ask(request, &reply, err) < 0)
 		return -1;
 	/* A refusal is not an empty answer. */
-	if (reply == NULL || crm_element_value(reply, "attr_version") == NULL)
+	if (reply == nullptr || crm_element_value(reply, "attr_version") == nullptr)
 		return error_set(err, OCF_ERR_GENERIC, ATTRD_NAME " refused to return attribute %s", name);
-	for (xmlNode *pair = xmlFirstElementChild(reply); pair != NULL; pair = xmlNextElementSibling(pair)) {
+	for (xmlNode *pair = xmlFirstElementChild(reply); pair != nullptr; pair = xmlNextElementSibling(pair)) {
 		const char *host = crm_element_value(pair, "attr_host"), *value = crm_element_value(pair, "attr_value");
 
 		/* A deleted attribute stays known without a value. */
-		if (host == NULL || value == NULL)
+		if (host == nullptr || value == nullptr)
 			continue;
 		values.items = mem_grow(values.items, values.count + 1, sizeof(*values.items));
 		values.items[values.count++] = (struct attr_value){.node = str_dup(host), .value = str_dup(value)};
@@ -91,7 +91,7 @@ static int query(const char *name, const char *node, struct attr_values *ret, st
 
 int pacemaker_attr_query(const char *name, struct attr_values *ret_values, struct error *err)
 {
-	return query(name, NULL, ret_values, err);
+	return query(name, nullptr, ret_values, err);
 }
 
 int pacemaker_attr_local(const char *name, char **ret_value, struct error *err)
@@ -100,7 +100,7 @@ int pacemaker_attr_local(const char *name, char **ret_value, struct error *err)
 
 	if (query(name, "localhost", &values, err) < 0)
 		return -1;
-	*ret_value = values.count > 0 ? str_dup(values.items[0].value) : NULL;
+	*ret_value = values.count > 0 ? str_dup(values.items[0].value) : nullptr;
 	attr_values_clear(&values);
 	return 0;
 }
@@ -114,12 +114,12 @@ static int update(const char *node, const char *name, const char *value, enum at
 	crm_xml_add(request, "attr_value", value);
 	crm_xml_add_int(request, "attr_is_remote", 0);
 	crm_xml_add_int(request, "attr_is_private", kind == ATTR_PRIVATE);
-	return ask(request, NULL, err);
+	return ask(request, nullptr, err);
 }
 
 int pacemaker_attr_update(const char *name, const char *value, enum attr_kind kind, struct error *err)
 {
-	return update(NULL, name, value, kind, err);
+	return update(nullptr, name, value, kind, err);
 }
 
 int pacemaker_attr_give(const char *node, const char *name, const char *value, struct error *err)
@@ -129,7 +129,7 @@ int pacemaker_attr_give(const char *node, const char *name, const char *value, s
 
 int pacemaker_attr_refresh(struct error *err)
 {
-	_cleanup_message_ xmlNode *request = request_new("refresh", NULL);
+	_cleanup_message_ xmlNode *request = request_new("refresh", nullptr);
 
-	return ask(request, NULL, err);
+	return ask(request, nullptr, err);
 }

@@ -30,9 +30,9 @@ static bool xml_has(xmlNode *xml, const char *name, const char *wanted)
 
 static xmlNode *xml_child(xmlNode *parent, const char *element)
 {
-	xmlNode *child = parent != NULL ? parent->children : NULL;
+	xmlNode *child = parent != nullptr ? parent->children : nullptr;
 
-	while (child != NULL && !xml_is(child, element))
+	while (child != nullptr && !xml_is(child, element))
 		child = child->next;
 	return child;
 }
@@ -52,7 +52,7 @@ static bool is_recurring_monitor(xmlNode *action)
 {
 	_cleanup_free_ char *interval = xml_attribute(action, "interval");
 
-	return xml_has(action, "operation", "monitor") && interval != NULL && !str_equal(interval, "0");
+	return xml_has(action, "operation", "monitor") && interval != nullptr && !str_equal(interval, "0");
 }
 
 /* A resource's history on a node: by its last action it was stopped, or not found by a probe. An action that has not ended has no number. */
@@ -61,8 +61,8 @@ static bool history_active(xmlNode *history)
 	uint64_t last = 0;
 	bool active = false;
 
-	for (xmlNode *action = history->children; action != NULL; action = action->next) {
-		_cleanup_free_ char *number = action->type == XML_ELEMENT_NODE ? xml_attribute(action, "call-id") : NULL;
+	for (xmlNode *action = history->children; action != nullptr; action = action->next) {
+		_cleanup_free_ char *number = action->type == XML_ELEMENT_NODE ? xml_attribute(action, "call-id") : nullptr;
 		uint64_t call = UINT64_MAX;
 
 		if (!xml_is(action, "lrm_rsc_op") || xml_has(action, "operation", "notify"))
@@ -88,26 +88,26 @@ enum runs {
 
 static bool history_is_of(xmlNode *history, const char *resource)
 {
-	_cleanup_free_ char *id = xml_is(history, "lrm_resource") ? xml_attribute(history, "id") : NULL;
+	_cleanup_free_ char *id = xml_is(history, "lrm_resource") ? xml_attribute(history, "id") : nullptr;
 
-	if (id != NULL)
+	if (id != nullptr)
 		id[strcspn(id, ":")] = '\0'; /* of a clone whose instances have numbers */
-	return id != NULL && str_equal(id, resource);
+	return id != nullptr && str_equal(id, resource);
 }
 
 /* Pacemaker keeps the last one; a degraded result is one, too, and is none to us, nor is one of which nothing is said. */
 static void take_failure(xmlNode *history, struct cluster_node *node)
 {
-	for (xmlNode *action = history->children; action != NULL; action = action->next) {
-		_cleanup_free_ char *id = xml_is(action, "lrm_rsc_op") ? xml_attribute(action, "id") : NULL,
-				    *at = id != NULL ? xml_attribute(action, "last-rc-change") : NULL,
-				    *reason = id != NULL ? xml_attribute(action, "exit-reason") : NULL;
+	for (xmlNode *action = history->children; action != nullptr; action = action->next) {
+		_cleanup_free_ char *id = xml_is(action, "lrm_rsc_op") ? xml_attribute(action, "id") : nullptr,
+				    *at = id != nullptr ? xml_attribute(action, "last-rc-change") : nullptr,
+				    *reason = id != nullptr ? xml_attribute(action, "exit-reason") : nullptr;
 
-		if (at == NULL || strstr(id, "_last_failure_") == NULL || str_empty(reason) || xml_has(action, "rc-code", "190") ||
+		if (at == nullptr || strstr(id, "_last_failure_") == nullptr || str_empty(reason) || xml_has(action, "rc-code", "190") ||
 		    xml_has(action, "rc-code", "191") || !parse_u64(at, 0, UINT64_MAX, &node->failed_at))
 			continue;
 		_cleanup_free_ char *operation = xml_attribute(action, "operation"), *before = node->failure;
-		node->failure = str_printf("%s: %s", operation != NULL ? operation : "?", reason);
+		node->failure = str_printf("%s: %s", operation != nullptr ? operation : "?", reason);
 	}
 }
 
@@ -116,8 +116,8 @@ static enum runs node_runs(xmlNode *state, const char *resource, struct cluster_
 	xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
 	enum runs runs = RUNS_UNKNOWN;
 
-	for (xmlNode *history = histories != NULL ? histories->children : NULL; history != NULL; history = history->next) {
-		if (!history_is_of(history, resource) || xml_child(history, "lrm_rsc_op") == NULL)
+	for (xmlNode *history = histories != nullptr ? histories->children : nullptr; history != nullptr; history = history->next) {
+		if (!history_is_of(history, resource) || xml_child(history, "lrm_rsc_op") == nullptr)
 			continue;
 		take_failure(history, node);
 		if (history_active(history))
@@ -135,7 +135,7 @@ static void take_node(xmlNode *state, xmlNode *configuration, const char *resour
 	struct cluster_node node = {.name = xml_attribute(state, "uname"), .member = member, .joining = online && !joined};
 	enum runs runs = node_runs(state, resource, &node);
 
-	if (runs == RUNS_UNKNOWN && online && resource != NULL && configuration != NULL &&
+	if (runs == RUNS_UNKNOWN && online && resource != nullptr && configuration != nullptr &&
 	    instance_unprobed(configuration, resource, node.name))
 		runs = RUNS_NOT;
 	node.clean = !online && xml_has(state, "expected", "down") && runs != RUNS;
@@ -148,8 +148,9 @@ void cib_nodes(xmlNode *cib, const char *resource, struct cluster_nodes *nodes)
 {
 	xmlNode *status = xml_child(cib, "status");
 
-	for (xmlNode *state = status != NULL ? status->children : NULL; state != NULL; state = state->next)
-		if (xml_is(state, "node_state") && xmlHasProp(state, (const xmlChar *)"uname") != NULL && !xml_is_set(state, "remote_node"))
+	for (xmlNode *state = status != nullptr ? status->children : nullptr; state != nullptr; state = state->next)
+		if (xml_is(state, "node_state") && xmlHasProp(state, (const xmlChar *)"uname") != nullptr &&
+		    !xml_is_set(state, "remote_node"))
 			take_node(state, xml_child(cib, "configuration"), resource, nodes);
 }
 
@@ -158,14 +159,14 @@ void cib_nodes(xmlNode *cib, const char *resource, struct cluster_nodes *nodes)
 /* The first value of that name in the owner's sets; those with a rule are left out. */
 static char *pair_value(xmlNode *owner, const char *sets, const char *name)
 {
-	for (xmlNode *set = owner != NULL ? owner->children : NULL; set != NULL; set = set->next) {
-		if (!xml_is(set, sets) || xml_child(set, "rule") != NULL)
+	for (xmlNode *set = owner != nullptr ? owner->children : nullptr; set != nullptr; set = set->next) {
+		if (!xml_is(set, sets) || xml_child(set, "rule") != nullptr)
 			continue;
-		for (xmlNode *pair = set->children; pair != NULL; pair = pair->next)
+		for (xmlNode *pair = set->children; pair != nullptr; pair = pair->next)
 			if (xml_is(pair, "nvpair") && xml_has(pair, "name", name))
 				return xml_attribute(pair, "value");
 	}
-	return NULL;
+	return nullptr;
 }
 
 static bool pair_is(xmlNode *owner, const char *sets, const char *name)
@@ -173,32 +174,32 @@ static bool pair_is(xmlNode *owner, const char *sets, const char *name)
 	_cleanup_free_ char *value = pair_value(owner, sets, name);
 	bool is;
 
-	return value != NULL && parse_bool(value, &is) && is;
+	return value != nullptr && parse_bool(value, &is) && is;
 }
 
 static xmlNode *primitive_find(xmlNode *within, const char *id)
 {
-	for (xmlNode *child = within != NULL ? within->children : NULL; child != NULL; child = child->next) {
+	for (xmlNode *child = within != nullptr ? within->children : nullptr; child != nullptr; child = child->next) {
 		bool found = xml_is(child, "primitive") && xml_has(child, "id", id);
 		xmlNode *inner = found ? child : primitive_find(child, id);
 
-		if (inner != NULL)
+		if (inner != nullptr)
 			return inner;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* What is said of the innermost counts, and the defaults where nothing is. */
 static bool meta_is(xmlNode *configuration, xmlNode *resource, const char *name, bool fallback)
 {
-	char *value = NULL;
+	char *value = nullptr;
 	bool is;
 
-	for (; value == NULL && resource != NULL && resource != configuration; resource = resource->parent)
+	for (; value == nullptr && resource != nullptr && resource != configuration; resource = resource->parent)
 		value = pair_value(resource, "meta_attributes", name);
-	if (value == NULL)
+	if (value == nullptr)
 		value = pair_value(xml_child(configuration, "rsc_defaults"), "meta_attributes", name);
-	if (value == NULL || !parse_bool(value, &is))
+	if (value == nullptr || !parse_bool(value, &is))
 		is = fallback;
 	free(value);
 	return is;
@@ -208,7 +209,7 @@ static bool node_in_maintenance(xmlNode *configuration, const char *name)
 {
 	xmlNode *nodes = xml_child(configuration, "nodes");
 
-	for (xmlNode *node = nodes != NULL ? nodes->children : NULL; node != NULL; node = node->next)
+	for (xmlNode *node = nodes != nullptr ? nodes->children : nullptr; node != nullptr; node = node->next)
 		if (xml_is(node, "node") && xml_has(node, "uname", name))
 			return pair_is(node, "instance_attributes", "maintenance");
 	return false;
@@ -220,7 +221,7 @@ bool cib_managed(xmlNode *configuration, const char *resource, const char *node)
 
 	return meta_is(configuration, primitive, "is-managed", true) && !meta_is(configuration, primitive, "maintenance", false) &&
 	       !pair_is(xml_child(configuration, "crm_config"), "cluster_property_set", "maintenance-mode") &&
-	       (node == NULL || !node_in_maintenance(configuration, node));
+	       (node == nullptr || !node_in_maintenance(configuration, node));
 }
 
 bool cib_unfenced(xmlNode *configuration, const char *resource)
@@ -229,10 +230,10 @@ bool cib_unfenced(xmlNode *configuration, const char *resource)
 	_cleanup_free_ char *enabled = pair_value(properties, "cluster_property_set", "fencing-enabled");
 	bool on;
 
-	if (enabled == NULL)
+	if (enabled == nullptr)
 		enabled = pair_value(properties, "cluster_property_set", "stonith-enabled");
-	return enabled != NULL && parse_bool(enabled, &on) && !on &&
-	       primitive_find(xml_child(configuration, "resources"), resource) != NULL;
+	return enabled != nullptr && parse_bool(enabled, &on) && !on &&
+	       primitive_find(xml_child(configuration, "resources"), resource) != nullptr;
 }
 
 bool cib_freezes(xmlNode *configuration)

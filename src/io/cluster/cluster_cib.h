@@ -1,6 +1,5 @@
 /* cluster_cib.h - what parts of Pacemaker's CIB mean, as its own scheduler takes them. Asks nobody: the XML is handed in. */
-#ifndef SYSTOLE_IO_CLUSTER_CIB_H
-#define SYSTOLE_IO_CLUSTER_CIB_H
+#pragma once
 
 #include <libxml/tree.h>
 
@@ -17,5 +16,3 @@ bool cib_managed(xmlNode *configuration, const char *resource, const char *node)
 bool cib_unfenced(xmlNode *configuration, const char *resource);
 /* Tells whether no-quorum-policy is freeze. */
 bool cib_freezes(xmlNode *configuration);
-
-#endif

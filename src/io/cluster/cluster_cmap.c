@@ -14,7 +14,7 @@ static struct {
 
 void cmap_maps_close(void)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(maps); i++) {
+	for (size_t i = 0; i < countof(maps); i++) {
 		if (maps[i].open)
 			cmap_finalize(maps[i].handle);
 		maps[i].open = false;
@@ -24,7 +24,7 @@ void cmap_maps_close(void)
 /* Adds the line of a key, unless it has gone or has another type than these three. */
 static void key_print(cmap_handle_t handle, const char *key, cmap_value_types_t type, struct strbuf *lines)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	uint32_t small;
 	uint64_t large;
 	if (type == CMAP_VALUETYPE_UINT32 && cmap_get_uint32(handle, key, &small) == CS_OK)
@@ -44,7 +44,7 @@ static cs_error_t map_print(cmap_handle_t handle, const char *pattern, struct st
 	cs_error_t rc = cmap_iter_init(handle, prefix, &iterator);
 	if (rc != CS_OK)
 		return rc;
-	while ((rc = cmap_iter_next(handle, iterator, key, NULL, &type)) == CS_OK)
+	while ((rc = cmap_iter_next(handle, iterator, key, nullptr, &type)) == CS_OK)
 		if (fnmatch(pattern, key, 0) == 0)
 			key_print(handle, key, type, lines);
 	return rc == CS_ERR_NO_SECTIONS ? cmap_iter_finalize(handle, iterator) : rc;

@@ -1,11 +1,8 @@
 /* cluster_cmap.h - reads Corosync's keys and statistics, over connections that stay open. Part of the module. */
-#ifndef SYSTOLE_IO_CLUSTER_CMAP_H
-#define SYSTOLE_IO_CLUSTER_CMAP_H
+#pragma once
 
 #include "base/error.h"
 
 /* Does the work of cluster_keys(). */
-int cmap_keys_print(const char *pattern, char **ret_text, struct error *err);
+[[nodiscard]] int cmap_keys_print(const char *pattern, char **ret_text, struct error *err);
 void cmap_maps_close(void);
-
-#endif

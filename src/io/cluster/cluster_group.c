@@ -10,10 +10,9 @@
 static size_t member_count;
 
 /* Notes the size of the group. The first change that a process hears of is its own join. */
-static void membership_note(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members, size_t count,
-			    const struct cpg_address *left, size_t left_count, const struct cpg_address *joined, size_t joined_count)
+static void membership_note(cpg_handle_t, const struct cpg_name *, const struct cpg_address *, size_t count, const struct cpg_address *,
+			    size_t, const struct cpg_address *, size_t joined_count)
 {
-	(void)handle, (void)group, (void)members, (void)left, (void)left_count, (void)joined;
 	if (!member_count && joined_count)
 		member_count = count;
 }
@@ -45,10 +44,10 @@ static void groups_leave(cpg_handle_t *handles, size_t count)
 int cluster_group_claim(const char *group, const char *label, uint64_t deadline_ms, struct error *err)
 {
 	static cpg_handle_t handles[2];
-	groups_leave(handles, ARRAY_LENGTH(handles));
+	groups_leave(handles, countof(handles));
 	size_t members = group_join(group, &handles[0], deadline_ms);
 	if (members == 1 && group_join(label, &handles[1], deadline_ms))
 		return 0;
-	groups_leave(handles, ARRAY_LENGTH(handles));
+	groups_leave(handles, countof(handles));
 	return error_set(err, OCF_ERR_GENERIC, "%s", members > 1 ? "another process has it" : "Corosync does not answer");
 }

@@ -23,8 +23,8 @@ static xmlXPathObject *look(xmlXPathContext *xpath, xmlNode *configuration, cons
 static char *look_text(xmlXPathContext *xpath, xmlNode *from, const char *expression)
 {
 	xmlXPathObject *found = look(xpath, from, expression);
-	xmlChar *text = found ? xmlXPathCastToString(found) : NULL;
-	char *copy = text && *text ? str_dup((const char *)text) : NULL;
+	xmlChar *text = found ? xmlXPathCastToString(found) : nullptr;
+	char *copy = text && *text ? str_dup((const char *)text) : nullptr;
 	xmlFree(text);
 	xmlXPathFreeObject(found);
 	return copy;
@@ -94,7 +94,7 @@ static xmlXPathContext *addresses_look(xmlNode *configuration, const char *resou
 	    {"addresses", "resources//primitive[" IS_ADDRESS "]"},
 	};
 	xmlXPathContext *xpath = resource_look(configuration, resource);
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		xmlXPathRegisterVariable(xpath, (const xmlChar *)names[i][0], look(xpath, configuration, names[i][1]));
 	return xpath;
 }
@@ -117,7 +117,7 @@ static char *addresses_list(xmlNode *configuration, const char *resource, const 
 	xmlXPathObject *found = look(xpath, configuration, values);
 	for (int i = 0; found && found->nodesetval && i < found->nodesetval->nodeNr; i++) {
 		xmlChar *value = xmlNodeGetContent(found->nodesetval->nodeTab[i]);
-		_cleanup_free_ char *ip = value ? str_ndup((const char *)value, strcspn((const char *)value, "/")) : NULL;
+		_cleanup_free_ char *ip = value ? str_ndup((const char *)value, strcspn((const char *)value, "/")) : nullptr;
 		if (!str_empty(ip) && !str_in_list(list.text, ip))
 			strbuf_addf(&list, "%s%s", list.length ? " " : "", ip);
 		xmlFree(value);

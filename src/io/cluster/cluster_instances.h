@@ -1,9 +1,7 @@
 /* cluster_instances.h - how many instances of a clone there should be, and what goes with it, by the CIB's configuration. Pure. */
-#ifndef SYSTOLE_IO_CLUSTER_INSTANCES_H
-#define SYSTOLE_IO_CLUSTER_INSTANCES_H
+#pragma once
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* What clone-max says; without it, the nodes that may run the primitive. 0: that cannot be told, or would be fewer than two. */
@@ -22,5 +20,3 @@ char *address_places(xmlNode *configuration, const char *resource);
 char *other_actions(xmlNode *cib, const char *resource);
 /* Of all our resources the one that stands first; "": there is none. The caller frees. */
 char *database_first(xmlNode *configuration);
-
-#endif

@@ -32,11 +32,11 @@ static struct {
 
 static void cib_close(void)
 {
-	if (cib == NULL)
+	if (cib == nullptr)
 		return;
 	cib->cmds->signoff(cib);
 	cib_delete(cib);
-	cib = NULL;
+	cib = nullptr;
 }
 
 /* The library's codes are negative errno values. */
@@ -50,24 +50,24 @@ static int cib_open(struct error *err)
 {
 	int rc;
 
-	if (cib != NULL)
+	if (cib != nullptr)
 		return 0;
 	cib = cib_new();
-	rc = cib == NULL ? -ENOMEM : cib->cmds->signon(cib, "systole", cib_command);
+	rc = cib == nullptr ? -ENOMEM : cib->cmds->signon(cib, "systole", cib_command);
 	return rc == pcmk_ok ? 0 : cib_fail(rc, "answer", err);
 }
 
 /* *ret_found NULL: nothing matches. The caller frees it. */
 static int cib_find(const char *xpath, xmlNode **ret_found, struct error *err)
 {
-	xmlNode *found = NULL;
+	xmlNode *found = nullptr;
 	int rc;
 
 	if (cib_open(err) < 0)
 		return -1;
 	rc = cib->cmds->query(cib, xpath, &found, cib_sync_call | cib_xpath);
 	if (rc == -ENXIO) {
-		*ret_found = NULL;
+		*ret_found = nullptr;
 		return 0;
 	}
 	if (rc != pcmk_ok)
@@ -78,33 +78,33 @@ static int cib_find(const char *xpath, xmlNode **ret_found, struct error *err)
 
 static int pacemaker_cib(char **ret_text, struct error *err)
 {
-	xmlNode *whole = NULL;
+	xmlNode *whole = nullptr;
 	xmlBuffer *text;
 
 	if (cib_find("/cib", &whole, err) < 0)
 		return -1;
 	text = xmlBufferCreate();
-	if (text != NULL && whole != NULL && xmlNodeDump(text, whole->doc, whole, 0, 0) > 0)
+	if (text != nullptr && whole != nullptr && xmlNodeDump(text, whole->doc, whole, 0, 0) > 0)
 		*ret_text = str_dup((const char *)xmlBufferContent(text));
 	xmlBufferFree(text);
 	xmlFreeNode(whole);
-	return *ret_text != NULL ? 0 : error_set(err, OCF_ERR_GENERIC, "Pacemaker's CIB manager (pacemaker-based) has sent no CIB");
+	return *ret_text != nullptr ? 0 : error_set(err, OCF_ERR_GENERIC, "Pacemaker's CIB manager (pacemaker-based) has sent no CIB");
 }
 
 static int pacemaker_other_actions(const char *resource, char **ret_text, struct error *err)
 {
-	xmlNode *whole = NULL;
+	xmlNode *whole = nullptr;
 
 	if (cib_find("/cib", &whole, err) < 0)
 		return -1;
-	*ret_text = whole != NULL ? other_actions(whole, resource) : NULL;
+	*ret_text = whole != nullptr ? other_actions(whole, resource) : nullptr;
 	xmlFreeNode(whole);
 	return 0;
 }
 
 static int pacemaker_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, struct error *err)
 {
-	xmlNode *whole = NULL;
+	xmlNode *whole = nullptr;
 
 	if (cib_find("/cib", &whole, err) < 0)
 		return -1;
@@ -117,20 +117,20 @@ static int pacemaker_attr_stored(const char *name, const char *node, char **ret_
 {
 	_cleanup_free_ char *xpath =
 	    str_printf("/cib/status/node_state[@uname='%s']/transient_attributes/instance_attributes/nvpair[@name='%s']", node, name);
-	xmlNode *pair = NULL;
+	xmlNode *pair = nullptr;
 
 	if (cib_find(xpath, &pair, err) < 0)
 		return -1;
-	*ret_value = pair != NULL ? xml_attribute(pair, "value") : NULL;
+	*ret_value = pair != nullptr ? xml_attribute(pair, "value") : nullptr;
 	xmlFreeNode(pair);
 	return 0;
 }
 
 static void take_permanent(xmlNode *node, const char *name, struct attr_values *values)
 {
-	for (xmlNode *set = node->children; set != NULL; set = set->next) {
-		for (xmlNode *pair = set->children; pair != NULL; pair = pair->next) {
-			_cleanup_free_ char *key = pair->type == XML_ELEMENT_NODE ? xml_attribute(pair, "name") : NULL;
+	for (xmlNode *set = node->children; set != nullptr; set = set->next) {
+		for (xmlNode *pair = set->children; pair != nullptr; pair = pair->next) {
+			_cleanup_free_ char *key = pair->type == XML_ELEMENT_NODE ? xml_attribute(pair, "name") : nullptr;
 
 			if (!str_equal((const char *)set->name, "instance_attributes") || !str_equal(key, name))
 				continue;
@@ -143,11 +143,11 @@ static void take_permanent(xmlNode *node, const char *name, struct attr_values *
 
 static int pacemaker_attr_permanent(const char *name, struct attr_values *ret_values, struct error *err)
 {
-	xmlNode *nodes = NULL;
+	xmlNode *nodes = nullptr;
 
 	if (cib_find("/cib/configuration/nodes", &nodes, err) < 0)
 		return -1;
-	for (xmlNode *node = nodes != NULL ? nodes->children : NULL; node != NULL; node = node->next)
+	for (xmlNode *node = nodes != nullptr ? nodes->children : nullptr; node != nullptr; node = node->next)
 		if (node->type == XML_ELEMENT_NODE)
 			take_permanent(node, name, ret_values);
 	xmlFreeNode(nodes);
@@ -157,9 +157,9 @@ static int pacemaker_attr_permanent(const char *name, struct attr_values *ret_va
 /* Pacemaker may have been stopped a moment after maintenance was switched on. */
 static int stored_managed(const char *resource, const char *node, bool *ret_managed)
 {
-	xmlDoc *stored = xmlReadFile(CLUSTER_CIB_FILE, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+	xmlDoc *stored = xmlReadFile(CLUSTER_CIB_FILE, nullptr, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
 
-	if (stored == NULL)
+	if (stored == nullptr)
 		return -1;
 	*ret_managed = cib_managed(xmlFirstElementChild(xmlDocGetRootElement(stored)), resource, node);
 	xmlFreeDoc(stored);
@@ -168,7 +168,7 @@ static int stored_managed(const char *resource, const char *node, bool *ret_mana
 
 static int pacemaker_managed(const char *resource, const char *node, bool *ret_managed, struct error *err)
 {
-	xmlNode *configuration = NULL;
+	xmlNode *configuration = nullptr;
 
 	if (cib_find("/cib/configuration", &configuration, err) < 0)
 		return stored_managed(resource, node, ret_managed);
@@ -184,40 +184,40 @@ static int pacemaker_managed(const char *resource, const char *node, bool *ret_m
 
 static char *pair_take(xmlNode *properties, const char *name)
 {
-	for (xmlNode *pair = properties->children; pair != NULL; pair = pair->next) {
-		_cleanup_free_ char *found = pair->type == XML_ELEMENT_NODE ? xml_attribute(pair, "name") : NULL;
+	for (xmlNode *pair = properties->children; pair != nullptr; pair = pair->next) {
+		_cleanup_free_ char *found = pair->type == XML_ELEMENT_NODE ? xml_attribute(pair, "name") : nullptr;
 
 		if (str_equal(found, name))
 			return xml_attribute(pair, "value");
 	}
-	return NULL;
+	return nullptr;
 }
 
 static int pacemaker_property_get(const char *name, char **ret_value, struct error *err)
 {
 	_cleanup_free_ char *xpath = str_printf("//crm_config/cluster_property_set[@id='%s']", name);
-	_cleanup_free_ char *second_name = str_printf(SECOND "%s", name), *first = NULL, *second = NULL;
-	_cleanup_free_ char *third_name = str_printf(THIRD "%s", name), *third = NULL;
-	xmlNode *properties = NULL;
+	_cleanup_free_ char *second_name = str_printf(SECOND "%s", name), *first = nullptr, *second = nullptr;
+	_cleanup_free_ char *third_name = str_printf(THIRD "%s", name), *third = nullptr;
+	xmlNode *properties = nullptr;
 
 	if (cib_find(xpath, &properties, err) < 0)
 		return -1;
-	if (properties != NULL) {
+	if (properties != nullptr) {
 		first = pair_take(properties, name);
 		second = pair_take(properties, second_name);
 		third = pair_take(properties, third_name);
 	}
 	xmlFreeNode(properties);
-	if (first != NULL && !str_empty(third))
+	if (first != nullptr && !str_empty(third))
 		*ret_value = str_printf("%s %s %s", first, second ? second : "", third);
 	else
-		*ret_value = first != NULL && !str_empty(second) ? str_printf("%s %s", first, second) : str_dup(first);
+		*ret_value = first != nullptr && !str_empty(second) ? str_printf("%s %s", first, second) : str_dup(first);
 	return 0;
 }
 
 static void pair_add(xmlNode *properties, const char *id, const char *name, const char *value)
 {
-	xmlNode *pair = xmlNewChild(properties, NULL, (const xmlChar *)"nvpair", NULL);
+	xmlNode *pair = xmlNewChild(properties, nullptr, (const xmlChar *)"nvpair", nullptr);
 
 	xmlNewProp(pair, (const xmlChar *)"id", (const xmlChar *)id);
 	xmlNewProp(pair, (const xmlChar *)"name", (const xmlChar *)name);
@@ -230,8 +230,8 @@ static int pacemaker_property_put(const char *name, const char *value, struct er
 	_cleanup_free_ char *id = str_printf("%s-value", name), *first = str_ndup(value, length), *second = str_printf(SECOND "%s", name);
 	const char *rest = value + length + (value[length] != '\0'), *last = strchr(rest, ' ');
 	_cleanup_free_ char *middle = str_ndup(rest, strcspn(rest, " ")), *third = str_printf(THIRD "%s", name);
-	xmlNode *config = xmlNewNode(NULL, (const xmlChar *)"crm_config");
-	xmlNode *properties = xmlNewChild(config, NULL, (const xmlChar *)"cluster_property_set", NULL);
+	xmlNode *config = xmlNewNode(nullptr, (const xmlChar *)"crm_config");
+	xmlNode *properties = xmlNewChild(config, nullptr, (const xmlChar *)"cluster_property_set", nullptr);
 	int rc;
 
 	xmlNewProp(properties, (const xmlChar *)"id", (const xmlChar *)name);
@@ -250,16 +250,15 @@ struct local_answer {
 	bool ended;
 };
 
-static void on_controller_event(pcmk_ipc_api_t *api, enum pcmk_ipc_event event, crm_exit_t status, void *data, void *user_data)
+static void on_controller_event(pcmk_ipc_api_t *, enum pcmk_ipc_event event, crm_exit_t status, void *data, void *user_data)
 {
 	struct local_answer *answer = user_data;
 	const pcmk_controld_api_reply_t *reply = data;
 
-	(void)api;
 	if (event != pcmk_ipc_event_reply && event != pcmk_ipc_event_disconnect)
 		return;
 	answer->ended = true;
-	if (event == pcmk_ipc_event_reply && status == CRM_EX_OK && reply != NULL && reply->reply_type == pcmk_controld_reply_info) {
+	if (event == pcmk_ipc_event_reply && status == CRM_EX_OK && reply != nullptr && reply->reply_type == pcmk_controld_reply_info) {
 		str_set(&answer->name, reply->data.node_info.uname);
 		answer->id = reply->data.node_info.id > 0 ? (uint64_t)reply->data.node_info.id : 0;
 	}
@@ -269,7 +268,7 @@ static void on_controller_event(pcmk_ipc_api_t *api, enum pcmk_ipc_event event, 
 static int controller_ask(const char *purged, char **ret_name, uint64_t *ret_id, struct error *err)
 {
 	struct local_answer answer = {0};
-	pcmk_ipc_api_t *api = NULL;
+	pcmk_ipc_api_t *api = nullptr;
 	int rc = pcmk_new_ipc_api(&api, pcmk_ipc_controld);
 
 	if (rc == pcmk_rc_ok) {
@@ -285,11 +284,11 @@ static int controller_ask(const char *purged, char **ret_name, uint64_t *ret_id,
 		if (rc == pcmk_rc_ok)
 			pcmk_dispatch_ipc(api);
 	}
-	if (api != NULL) {
+	if (api != nullptr) {
 		pcmk_disconnect_ipc(api);
 		pcmk_free_ipc_api(api);
 	}
-	if (answer.name == NULL)
+	if (answer.name == nullptr)
 		return error_set(err, OCF_ERR_GENERIC, "Pacemaker's controller (pacemaker-controld) does not say which node this is: %s",
 				 pcmk_rc_str(rc));
 	*ret_name = answer.name;
@@ -299,13 +298,13 @@ static int controller_ask(const char *purged, char **ret_name, uint64_t *ret_id,
 
 static int pacemaker_node_local(char **ret_name, uint64_t *ret_id, struct error *err)
 {
-	return controller_ask(NULL, ret_name, ret_id, err);
+	return controller_ask(nullptr, ret_name, ret_id, err);
 }
 
 /* The controller does not answer a purge, and drops it if the client has gone. The answer to a second request proves that it was read. */
 static int pacemaker_node_purge(const char *name, struct error *err)
 {
-	_cleanup_free_ char *local = NULL;
+	_cleanup_free_ char *local = nullptr;
 	uint64_t id;
 
 	return controller_ask(name, &local, &id, err);
@@ -340,14 +339,14 @@ static enum quorum corosync_quorum(void)
 
 static int pacemaker_clone(const char *resource, struct cluster_clone *ret, struct error *err)
 {
-	xmlNode *configuration = NULL;
+	xmlNode *configuration = nullptr;
 
 	if (cib_find("/cib/configuration", &configuration, err) < 0)
 		return -1;
 	*ret = (struct cluster_clone){.notified = true};
-	if (configuration != NULL) {
-		gchar *corosync_conf = NULL;
-		(void)g_file_get_contents(COROSYNC_CONF, &corosync_conf, NULL, NULL);
+	if (configuration != nullptr) {
+		gchar *corosync_conf = nullptr;
+		(void)g_file_get_contents(COROSYNC_CONF, &corosync_conf, nullptr, nullptr);
 		const struct hazard_sources sources = {.configuration = configuration, .corosync = corosync_conf};
 		ret->instances = instances_wanted(configuration, resource, &ret->notified);
 		ret->loose = address_loose(configuration, resource);

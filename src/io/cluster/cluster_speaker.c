@@ -24,7 +24,7 @@ static int set_and_see(const struct cluster_module *module, const char *name, co
 	if (module->attr_update(name, value, kind, err) < 0)
 		return -1;
 	for (uint64_t pause_ms = 1;; pause_ms = pause_ms < 16 ? pause_ms * 2 : 16) {
-		_cleanup_free_ char *seen = NULL;
+		_cleanup_free_ char *seen = nullptr;
 
 		if (module->attr_local(name, &seen, err) < 0)
 			return -1;
@@ -36,7 +36,7 @@ static int set_and_see(const struct cluster_module *module, const char *name, co
 
 static int mend(const struct cluster_module *module, const char *name, const char *node, struct error *err)
 {
-	_cleanup_free_ char *known = NULL, *stored = NULL;
+	_cleanup_free_ char *known = nullptr, *stored = nullptr;
 
 	if (module->attr_local(name, &known, err) < 0 || module->attr_stored(name, node, &stored, err) < 0)
 		return -1;
@@ -79,8 +79,8 @@ static int answer_nodes(const struct cluster_module *module, const char *resourc
 
 static int answer(const struct cluster_module *module, struct message *request, struct message *reply, struct error *err)
 {
-	_cleanup_free_ char *text = NULL;
-	const char *name = NULL, *value = NULL, *node = NULL;
+	_cleanup_free_ char *text = nullptr;
+	const char *name = nullptr, *value = nullptr, *node = nullptr;
 	uint64_t number = 0;
 	struct cluster_clone clone = {0};
 	bool managed;
@@ -97,15 +97,15 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		if (module->clone_query(name, &clone, err) < 0)
 			return -1;
 		reply->header.detail = (int32_t)clone.instances;
-		message_put(reply, clone.notified ? "notified" : NULL);
+		message_put(reply, clone.notified ? "notified" : nullptr);
 		message_put(reply, clone.loose);
 		message_put(reply, clone.led);
 		message_put(reply, clone.first);
-		message_put(reply, clone.unfenced ? "unfenced" : NULL);
-		message_put(reply, clone.freezes ? "freezes" : NULL);
+		message_put(reply, clone.unfenced ? "unfenced" : nullptr);
+		message_put(reply, clone.freezes ? "freezes" : nullptr);
 		message_put(reply, clone.places);
 		message_put(reply, clone.hazard);
-		message_put(reply, clone.halted ? "halted" : NULL);
+		message_put(reply, clone.halted ? "halted" : nullptr);
 		message_put(reply, clone.addresses);
 		message_put(reply, clone.lost);
 		cluster_clone_clear(&clone);
@@ -172,7 +172,7 @@ static void speak(int fd, int kept, bool quorum)
 	struct error load_error = {0};
 	const struct cluster_module *module = module_load(CLUSTER_MODULE, kept, CLUSTER_MODULE_SYMBOL, &wanted, &load_error);
 
-	if (module != NULL && quorum)
+	if (module != nullptr && quorum)
 		(void)module->quorum();
 	for (;;) {
 		_cleanup_message_ struct message request = {0}, reply = {0};
@@ -180,7 +180,7 @@ static void speak(int fd, int kept, bool quorum)
 
 		if (message_receive(fd, &request, FOREVER) < 0)
 			break;
-		if (module == NULL || answer(module, &request, &reply, &err) < 0) {
+		if (module == nullptr || answer(module, &request, &reply, &err) < 0) {
 			strbuf_clear(&reply.strings);
 			reply.header.verb = -1;
 			reply.header.detail = (int32_t)err.code;
@@ -189,7 +189,7 @@ static void speak(int fd, int kept, bool quorum)
 		if (message_send(fd, &reply, FOREVER) < 0)
 			break;
 	}
-	if (module != NULL)
+	if (module != nullptr)
 		module->close();
 }
 
@@ -198,13 +198,13 @@ static void speak(int fd, int kept, bool quorum)
 static void environment_reduce(void)
 {
 	static const char *const kept[] = {"PCMK_ipc_type", "PCMK_ipc_buffer"};
-	char *values[ARRAY_LENGTH(kept)];
+	char *values[countof(kept)];
 
-	for (size_t i = 0; i < ARRAY_LENGTH(kept); i++)
+	for (size_t i = 0; i < countof(kept); i++)
 		values[i] = str_dup(getenv(kept[i]));
 	clearenv();
-	for (size_t i = 0; i < ARRAY_LENGTH(kept); i++)
-		if (values[i] != NULL)
+	for (size_t i = 0; i < countof(kept); i++)
+		if (values[i] != nullptr)
 			setenv(kept[i], values[i], 1);
 }
 
@@ -223,7 +223,7 @@ static int speaker_detach(int fd, int kept, pid_t agent)
 	for (int number = 1; number < NSIG; number++)
 		signal(number, number == SIGPIPE ? SIG_IGN : SIG_DFL);
 	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
+	sigprocmask(SIG_SETMASK, &none, nullptr);
 	setrlimit(RLIMIT_CORE, &no_core); /* the agent's memory has passwords, and it is still in ours */
 	prctl(PR_SET_NAME, "systole-cluster");
 

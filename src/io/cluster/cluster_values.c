@@ -10,7 +10,7 @@ const char *attr_values_get(const struct attr_values *values, const char *node)
 	for (size_t i = 0; i < values->count; i++)
 		if (str_equal(values->items[i].node, node))
 			return values->items[i].value;
-	return NULL;
+	return nullptr;
 }
 
 void attr_values_clear(struct attr_values *values)

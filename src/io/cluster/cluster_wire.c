@@ -16,8 +16,8 @@ void message_clear(struct message *message)
 
 void message_put(struct message *message, const char *text)
 {
-	strbuf_add(&message->strings, text != NULL ? "+" : "-");
-	if (text != NULL)
+	strbuf_add(&message->strings, text != nullptr ? "+" : "-");
+	if (text != nullptr)
 		strbuf_add(&message->strings, text);
 	strbuf_addn(&message->strings, "", 1);
 }
@@ -29,7 +29,7 @@ bool message_get(struct message *message, const char **ret_text)
 	if (message->read >= message->strings.length)
 		return false;
 	message->read += strlen(string) + 1;
-	*ret_text = string[0] == '+' ? string + 1 : NULL;
+	*ret_text = string[0] == '+' ? string + 1 : nullptr;
 	return true;
 }
 
@@ -92,7 +92,7 @@ int message_send(int fd, struct message *message, uint64_t deadline_ms)
 
 int message_receive(int fd, struct message *ret_message, uint64_t deadline_ms)
 {
-	_cleanup_free_ char *data = NULL;
+	_cleanup_free_ char *data = nullptr;
 	struct header header;
 
 	if (transfer(fd, POLLIN, &header, sizeof(header), deadline_ms) < 0)

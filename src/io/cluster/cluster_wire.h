@@ -1,8 +1,6 @@
 /* What the agent and its speaker say to each other over a socket. Private to src/io/cluster. */
-#ifndef SYSTOLE_IO_CLUSTER_WIRE_H
-#define SYSTOLE_IO_CLUSTER_WIRE_H
+#pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -59,6 +57,4 @@ int message_receive(int fd, struct message *ret_message, uint64_t deadline_ms);
 /* In a child that was just forked: becomes the speaker, which answers over fd until the agent closes its end. Does not return.
  * kept: see module_load(). */
 #define CLUSTER_MODULE "cluster"
-_Noreturn void speaker_run(int fd, int kept, pid_t agent, bool quorum);
-
-#endif
+[[noreturn]] void speaker_run(int fd, int kept, pid_t agent, bool quorum);

@@ -87,7 +87,7 @@ bool disk_work(const struct disk *disk, uint64_t *ret_requests, uint64_t *ret_by
 static uint64_t blocked(void)
 {
 	FILE *file = fopen("/proc/stat", "re");
-	_cleanup_free_ char *line = NULL;
+	_cleanup_free_ char *line = nullptr;
 	size_t room = 0;
 	uint64_t count = 0;
 

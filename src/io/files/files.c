@@ -115,7 +115,7 @@ int file_write(const char *path, const char *text, mode_t mode, struct error *er
 /* Not a character more than max is taken in, even when the file grows meanwhile. */
 static int read_text(int fd, const char *path, size_t max, char **ret_text, struct error *err)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	size_t length = 0;
 	struct stat st;
 
@@ -164,7 +164,7 @@ int file_read(const char *path, size_t max, char **ret_text, struct error *err)
 	if (open_to_read(path, &fd, err) < 0)
 		return -1;
 	if (fd < 0) {
-		*ret_text = NULL;
+		*ret_text = nullptr;
 		return 0;
 	}
 	return read_text(fd, path, max, ret_text, err);
@@ -178,7 +178,7 @@ int file_read_secret(const char *path, size_t max, char **ret_text, struct error
 	if (open_to_read(path, &fd, err) < 0)
 		return -1;
 	if (fd < 0) {
-		*ret_text = NULL;
+		*ret_text = nullptr;
 		return 0;
 	}
 	if (fstat(fd, &st) < 0)
@@ -202,7 +202,7 @@ int file_read_trusted(const char *path, size_t max, char **ret_text, bool *ret_o
 	if (open_to_read(path, &fd, err) < 0)
 		return -1;
 	if (fd < 0) {
-		*ret_text = NULL;
+		*ret_text = nullptr;
 		return 0;
 	}
 	if (fstat(fd, &st) < 0)
@@ -247,13 +247,13 @@ int file_map_of(const char *path, uid_t owner, struct file_map *ret, struct erro
 int file_map_open(int fd, const char *path, struct file_map *ret, struct error *err)
 {
 	struct stat st;
-	void *bytes = NULL;
+	void *bytes = nullptr;
 	if (fstat(fd, &st) < 0)
 		return fail_errno(err, "look at", path);
 	if (!S_ISREG(st.st_mode))
 		return error_set(err, OCF_ERR_GENERIC, "%s is not a regular file (mode %07o)", path, st.st_mode);
 	if (st.st_size > 0)
-		bytes = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
+		bytes = mmap(nullptr, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
 	if (bytes == MAP_FAILED)
 		return fail_errno(err, "read", path);
 	*ret = (struct file_map){.bytes = bytes, .size = (size_t)st.st_size};
@@ -279,7 +279,7 @@ int file_save(const char *path, const struct file_map *parts, size_t count, stru
 	if (written && fsync(fd) == 0)
 		return sync_directory(dir, err);
 	fail_errno(err, "write", path);
-	(void)file_remove(path, NULL); /* a disk that is full stays full otherwise */
+	(void)file_remove(path, nullptr); /* a disk that is full stays full otherwise */
 	return -1;
 }
 
@@ -395,7 +395,7 @@ char *path_birth(const char *path)
 	struct statx born;
 
 	if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &born) < 0)
-		return NULL;
+		return nullptr;
 	if (!(born.stx_mask & STATX_BTIME))
 		born.stx_btime = (struct statx_timestamp){0};
 	return str_printf("%ju-%jd.%u", (uintmax_t)born.stx_ino, (intmax_t)born.stx_btime.tv_sec, born.stx_btime.tv_nsec);
@@ -434,7 +434,7 @@ static int fail_account(struct error *err, const char *kind, const char *name)
 int account_ids(const char *user, const char *group, uid_t *ret_uid, gid_t *ret_gid, struct error *err)
 {
 	struct passwd *pw;
-	struct group *gr = NULL;
+	struct group *gr = nullptr;
 
 	/* POSIX: not found leaves errno alone; glibc's modules may set these for it as well. */
 	errno = 0;

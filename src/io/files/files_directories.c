@@ -41,11 +41,11 @@ int dir_make(const char *path, mode_t mode, uid_t uid, gid_t gid, struct error *
 {
 	_cleanup_free_ char *names = str_dup(path);
 	_cleanup_close_ int at = open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	char *rest = NULL;
+	char *rest = nullptr;
 
 	if (path[0] != '/')
 		return error_set(err, OCF_ERR_GENERIC, "cannot make the directory '%s': its path must begin with /", path);
-	for (char *name = strtok_r(names, "/", &rest); name; name = strtok_r(NULL, "/", &rest)) {
+	for (char *name = strtok_r(names, "/", &rest); name; name = strtok_r(nullptr, "/", &rest)) {
 		int next = -1;
 
 		if (make_one(at, name, mode, uid, gid, &next) < 0)
@@ -136,16 +136,16 @@ static int link_enter(int parent, const char *name, int *ret_fd, struct error *e
 
 int file_deliver(const char *path, const char *text, struct error *err)
 {
-	_cleanup_free_ char *names = str_dup(path), *inside = NULL;
+	_cleanup_free_ char *names = str_dup(path), *inside = nullptr;
 	_cleanup_close_ int at = open(*path == '/' ? "/" : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	char *rest = NULL, *name = strtok_r(names, "/", &rest);
+	char *rest = nullptr, *name = strtok_r(names, "/", &rest);
 
-	for (char *below; name && (below = strtok_r(NULL, "/", &rest)); name = below) {
+	for (char *below; name && (below = strtok_r(nullptr, "/", &rest)); name = below) {
 		int next = -1;
 
 		if (mkdirat(at, name, 0755) < 0 && errno != EEXIST)
 			return fail_errno(err, "make the directory", name);
-		if (dir_enter(at, name, &next, NULL) < 0 && link_enter(at, name, &next, err) < 0)
+		if (dir_enter(at, name, &next, nullptr) < 0 && link_enter(at, name, &next, err) < 0)
 			return -1;
 		close(at);
 		at = next;
@@ -158,8 +158,8 @@ int file_deliver(const char *path, const char *text, struct error *err)
 static int mount_of(int parent, const char *name)
 {
 	_cleanup_close_ int fd = openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
-	_cleanup_free_ char *path = str_printf("/proc/self/fdinfo/%d", fd), *text = NULL;
-	const char *line = file_read(path, 4096, &text, NULL) == 0 && text ? strstr(text, "mnt_id:") : NULL;
+	_cleanup_free_ char *path = str_printf("/proc/self/fdinfo/%d", fd), *text = nullptr;
+	const char *line = file_read(path, 4096, &text, nullptr) == 0 && text ? strstr(text, "mnt_id:") : nullptr;
 	int number;
 
 	return line && sscanf(line, "mnt_id: %d", &number) == 1 ? number : -1;
@@ -170,13 +170,13 @@ char *entry_mounted(const char *path)
 	_cleanup_(dir_closep) DIR *dir = opendir(path);
 	int own = dir ? mount_of(dirfd(dir), ".") : -1;
 
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
+	for (struct dirent *entry = dir ? readdir(dir) : nullptr; entry; entry = readdir(dir)) {
 		int its = entry->d_name[0] == '.' ? -1 : mount_of(dirfd(dir), entry->d_name);
 
 		if (its >= 0 && its != own)
 			return str_dup(entry->d_name);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Replaces nothing. Not every file system can promise that by itself (ZFS since 2.2); the caller holds the lock then. */
@@ -204,18 +204,18 @@ static void names_free(char ***names)
 static char **entries_list(int from)
 {
 	int fd = openat(from, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	_cleanup_(dir_closep) DIR *dir = fd < 0 ? NULL : fdopendir(fd);
-	char **names = dir ? mem_alloc(sizeof(*names)) : NULL;
+	_cleanup_(dir_closep) DIR *dir = fd < 0 ? nullptr : fdopendir(fd);
+	char **names = dir ? mem_alloc(sizeof(*names)) : nullptr;
 	size_t count = 0;
 
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
+	for (struct dirent *entry = dir ? readdir(dir) : nullptr; entry; entry = readdir(dir)) {
 		if (entry->d_name[0] == '.' || str_equal(entry->d_name, "lost+found"))
 			continue;
 		names = mem_grow(names, count + 2, sizeof(*names));
 		names[count++] = str_dup(entry->d_name);
 	}
 	if (names)
-		names[count] = NULL;
+		names[count] = nullptr;
 	/* It makes a data directory of the others: as long as it is missing, they are none. */
 	for (size_t i = 0; i + 1 < count; i++) {
 		char *name = names[i];
@@ -256,7 +256,7 @@ static int remove_tree(int parent, const char *name, int depth)
 		return -1;
 	}
 	int fd = depth < 16 ? openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
-	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
+	DIR *dir = fd >= 0 ? fdopendir(fd) : nullptr;
 	if (!dir)
 		return -1;
 	int rc = 0;

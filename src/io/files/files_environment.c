@@ -16,7 +16,7 @@ static char **variable_find(const struct names *variables, const char *name)
 	for (size_t i = 0; i < variables->count; i++)
 		if (str_starts(variables->items[i], name) && variables->items[i][strlen(name)] == '=')
 			return &variables->items[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Adds the variable of a line. Returns what is wrong with it, or NULL. What a shell would read differently is refused. */
@@ -30,7 +30,7 @@ static const char *assignment_add(const char *line, struct names *variables)
 	if (!*name || *at != '=')
 		return "is not NAME=VALUE";
 	if (str_in_list("PATH HOME LANG", name))
-		return NULL;
+		return nullptr;
 	at += 1 + strspn(at + 1, BLANKS);
 	const char quote[] = {*at, '\0'};
 	bool quoted = *at == '"' || *at == '\'', comment = *at == '#' && at[-1] != '=';
@@ -49,7 +49,7 @@ static const char *assignment_add(const char *line, struct names *variables)
 		str_set(variable_find(variables, name), variable);
 	else
 		names_add(variables, str_dup(variable));
-	return NULL;
+	return nullptr;
 }
 
 int environment_parse(const char *text, struct names *variables, struct error *err)
@@ -62,7 +62,7 @@ int environment_parse(const char *text, struct names *variables, struct error *e
 		if (crlf)
 			rest++;
 		line += strspn(line, BLANKS);
-		const char *fault = strchr("#;", *line) ? NULL : assignment_add(line, variables);
+		const char *fault = strchr("#;", *line) ? nullptr : assignment_add(line, variables);
 		if (fault)
 			return error_set(err, OCF_ERR_ARGS, "line %u of " SITE_ENVIRONMENT " %s", number, fault);
 	}
@@ -73,15 +73,15 @@ bool environment_is_secret(const char *variable)
 {
 	static const char *const words[] = {"PASS", "SECRET", "TOKEN", "KEY", "CREDENTIAL", "AUTH", "SAS_URL", "HEADER"};
 	_cleanup_free_ char *name = str_ndup(variable, strcspn(variable, "="));
-	for (size_t i = 0; i < ARRAY_LENGTH(words); i++)
+	for (size_t i = 0; i < countof(words); i++)
 		if (strcasestr(name, words[i]))
 			return true;
-	return strchr(variable, '@') != NULL; /* as in http://user:password@proxy */
+	return strchr(variable, '@') != nullptr; /* as in http://user:password@proxy */
 }
 
 static int site_file_read(struct names *variables, bool *ret_open, struct error *err)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	if (geteuid() == 0 && file_read_trusted(SITE_ENVIRONMENT, FILE_MAX, &text, ret_open, err))
 		return -1;
 	return text ? environment_parse(text, variables, err) : 0;
@@ -116,5 +116,5 @@ int site_environment_check(struct error *err)
 bool site_variable_is_set(const char *name)
 {
 	_cleanup_(names_clear) struct names variables = {0};
-	return site_environment_read(&variables, NULL) == 0 && variable_find(&variables, name);
+	return site_environment_read(&variables, nullptr) == 0 && variable_find(&variables, name);
 }

@@ -48,9 +48,9 @@ static int link_follow(int parent, const char *name, unsigned int *links)
 static int names_follow(int from, const char *path, unsigned int *links)
 {
 	_cleanup_free_ char *names = str_dup(path);
-	char *rest = NULL;
+	char *rest = nullptr;
 	int at = openat(from, *path == '/' ? "/" : ".", PLACE);
-	for (const char *name = strtok_r(names, "/", &rest); name && at >= 0; name = strtok_r(NULL, "/", &rest)) {
+	for (const char *name = strtok_r(names, "/", &rest); name && at >= 0; name = strtok_r(nullptr, "/", &rest)) {
 		_cleanup_close_ int parent = at;
 		at = openat(parent, name, PLACE | O_DIRECTORY);
 		if (at < 0 && errno == ENOTDIR)
@@ -112,7 +112,7 @@ FILE *file_create_for(const char *path, uid_t uid, gid_t gid, struct error *err)
 	if (dir >= 0)
 		(void)unlinkat(dir, basename(path), 0);
 	int fd = path_open(path, O_RDWR | O_CREAT | O_EXCL, 0600);
-	FILE *file = fd >= 0 && fchown(fd, uid, gid) == 0 ? fdopen(fd, "w+") : NULL;
+	FILE *file = fd >= 0 && fchown(fd, uid, gid) == 0 ? fdopen(fd, "w+") : nullptr;
 	if (!file) {
 		fail_errno(err, "make", path);
 		fd_closep(&fd);
@@ -126,7 +126,7 @@ int file_close_checked(FILE **file, const char *path, struct error *err)
 		return 0;
 	bool failed = ferror(*file);
 	failed |= fclose(*file) != 0;
-	*file = NULL;
+	*file = nullptr;
 	return failed ? fail_errno(err, "write to", path) : 0;
 }
 

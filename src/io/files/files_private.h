@@ -1,6 +1,5 @@
 /* files_private.h - what files.c and files_directories.c share. */
-#ifndef SYSTOLE_IO_FILES_PRIVATE_H
-#define SYSTOLE_IO_FILES_PRIVATE_H
+#pragma once
 
 #include <errno.h>
 #include <string.h>
@@ -28,5 +27,3 @@ static inline int fail_errno(struct error *err, const char *what, const char *pa
 
 	return error_set(err, code_of_errno(number), "cannot %s %s: %s", what, path, path_strerror(number));
 }
-
-#endif

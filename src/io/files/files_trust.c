@@ -21,7 +21,7 @@ struct walk {
 
 static void walk_clear(struct walk *walk)
 {
-	str_set(&walk->at, NULL);
+	str_set(&walk->at, nullptr);
 }
 
 /* Checks the entry at which the walk has arrived. A link has no permissions of its own: its directory has been checked before. */

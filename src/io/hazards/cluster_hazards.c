@@ -27,8 +27,8 @@ static xmlXPathObject *evaluate(xmlNode *from, const char *expression, const cha
 static char *text_find(xmlNode *from, const char *expression, const char *name)
 {
 	xmlXPathObject *found = evaluate(from, expression, name);
-	xmlChar *text = found ? xmlXPathCastToString(found) : NULL;
-	char *copy = text && *text ? str_dup((const char *)text) : NULL;
+	xmlChar *text = found ? xmlXPathCastToString(found) : nullptr;
+	char *copy = text && *text ? str_dup((const char *)text) : nullptr;
 	xmlFree(text);
 	xmlXPathFreeObject(found);
 	return copy;
@@ -37,7 +37,7 @@ static char *text_find(xmlNode *from, const char *expression, const char *name)
 /* Returns the element at an index of a result, or NULL after the last. */
 static xmlNode *element_at(const xmlXPathObject *found, int index)
 {
-	return found && found->nodesetval && index < found->nodesetval->nodeNr ? found->nodesetval->nodeTab[index] : NULL;
+	return found && found->nodesetval && index < found->nodesetval->nodeNr ? found->nodesetval->nodeTab[index] : nullptr;
 }
 
 static xmlNode *element_find(xmlNode *from, const char *expression, const char *name)
@@ -69,7 +69,7 @@ static uint64_t interval_read_ms(xmlNode *operation)
 
 static size_t monitors_count(xmlNode *primitive, uint64_t interval_ms)
 {
-	xmlXPathObject *monitors = evaluate(primitive, MONITORS, NULL);
+	xmlXPathObject *monitors = evaluate(primitive, MONITORS, nullptr);
 	size_t count = 0;
 	for (int i = 0; element_at(monitors, i); i++)
 		count += interval_read_ms(element_at(monitors, i)) == interval_ms;
@@ -80,7 +80,7 @@ static size_t monitors_count(xmlNode *primitive, uint64_t interval_ms)
 /* Pacemaker runs no monitor that shares its interval with another, whatever their roles. */
 bool monitor_is_configured(xmlNode *primitive, bool of_primary)
 {
-	xmlXPathObject *monitors = evaluate(primitive, of_primary ? MONITORS_OF_PRIMARY : MONITORS_OF_REPLICAS, NULL);
+	xmlXPathObject *monitors = evaluate(primitive, of_primary ? MONITORS_OF_PRIMARY : MONITORS_OF_REPLICAS, nullptr);
 	bool runs = false;
 	for (int i = 0; element_at(monitors, i) && !runs; i++) {
 		uint64_t ms = interval_read_ms(element_at(monitors, i));
@@ -94,7 +94,7 @@ const char *monitor_free_interval(xmlNode *primitive, bool of_primary)
 {
 	static const char *const primary[] = {"1s", "10s", "9s", "8s", "7s"}, *const replicas[] = {"2s", "11s", "12s", "13s", "14s"};
 	const char *const *intervals = of_primary ? primary : replicas;
-	for (size_t i = 0; i < ARRAY_LENGTH(primary); i++) {
+	for (size_t i = 0; i < countof(primary); i++) {
 		uint64_t ms;
 		if (parse_duration_ms(intervals[i], &ms) && monitors_count(primitive, ms) == 0)
 			return intervals[i];
@@ -180,7 +180,7 @@ static struct breach property_check(const struct subject *subject, const struct 
 /* Pacemaker locks no instance of a clone to a node, but it does lock an address. */
 static struct breach lock_check(const struct subject *subject, const struct rule *rule)
 {
-	bool has_address = element_find(subject->configuration, "resources//primitive[" IS_ADDRESS "]", NULL);
+	bool has_address = element_find(subject->configuration, "resources//primitive[" IS_ADDRESS "]", nullptr);
 	return has_address ? property_check(subject, rule) : (struct breach){0};
 }
 
@@ -221,10 +221,9 @@ static struct breach promotable_check(const struct subject *subject, const struc
 	return meta_breach(subject, rule, value ? value : "not set");
 }
 
-static struct breach clone_check(const struct subject *subject, const struct rule *rule)
+static struct breach clone_check(const struct subject *subject, const struct rule *)
 {
 	const char *db = subject->resource;
-	(void)rule;
 	if (subject->clone)
 		return (struct breach){0};
 	return breach_of(str_dup("a single resource"), str_printf("pcs resource promotable %s notify=true interleave=true", db),
@@ -244,15 +243,13 @@ static struct breach monitor_breach(const struct subject *subject, bool of_prima
 	    str_printf("crm configure monitor %s:%s %s:20s; crm_resource -C -r %s", db, role, interval, db));
 }
 
-static struct breach primary_monitor_check(const struct subject *subject, const struct rule *rule)
+static struct breach primary_monitor_check(const struct subject *subject, const struct rule *)
 {
-	(void)rule;
 	return monitor_breach(subject, true);
 }
 
-static struct breach replica_monitor_check(const struct subject *subject, const struct rule *rule)
+static struct breach replica_monitor_check(const struct subject *subject, const struct rule *)
 {
-	(void)rule;
 	return monitor_breach(subject, false);
 }
 
@@ -264,19 +261,19 @@ static struct breach replica_monitor_check(const struct subject *subject, const 
 
 static struct breach on_fail_check(const struct subject *subject, const struct rule *rule)
 {
-	xmlNode *element = element_find(subject->primitive, DECISIVE HALTS("@on-fail") " | " DECISIVE "/" ON_FAIL_PAIR, NULL);
-	if (!element && element_find(subject->primitive, DECISIVE TAKES_DEFAULT "[@name!='demote']", NULL))
-		element = element_find(subject->configuration, "op_defaults/" ON_FAIL_PAIR, NULL);
-	if (!element && element_find(subject->primitive, DECISIVE TAKES_DEFAULT, NULL))
-		element = element_find(subject->configuration, "op_defaults/" ON_FAIL_PAIR "[@value='block']", NULL);
+	xmlNode *element = element_find(subject->primitive, DECISIVE HALTS("@on-fail") " | " DECISIVE "/" ON_FAIL_PAIR, nullptr);
+	if (!element && element_find(subject->primitive, DECISIVE TAKES_DEFAULT "[@name!='demote']", nullptr))
+		element = element_find(subject->configuration, "op_defaults/" ON_FAIL_PAIR, nullptr);
+	if (!element && element_find(subject->primitive, DECISIVE TAKES_DEFAULT, nullptr))
+		element = element_find(subject->configuration, "op_defaults/" ON_FAIL_PAIR "[@value='block']", nullptr);
 	if (!element)
 		return (struct breach){0};
 	/* pcs cannot change one setting of an operation without repeating the others. */
-	_cleanup_free_ char *id = text_find(element, "@id", NULL);
+	_cleanup_free_ char *id = text_find(element, "@id", nullptr);
 	char *cure = str_equal((const char *)element->name, "op")
 			 ? str_printf("cibadmin -M -X '<op id=\"%s\" on-fail=\"%s\"/>'", id ? id : "", rule->right)
 			 : str_printf("cibadmin -D -X '<nvpair id=\"%s\"/>'", id ? id : "");
-	return breach_of(text_find(element, "@on-fail | @value", NULL), cure, str_dup(cure));
+	return breach_of(text_find(element, "@on-fail | @value", nullptr), cure, str_dup(cure));
 }
 
 /* --- Fencing and quorum --- */
@@ -293,7 +290,7 @@ bool fencing_covers(const char *list, const char *map, const char *node)
 
 static bool fencing_is_off(xmlNode *configuration)
 {
-	_cleanup_free_ char *value = text_find(configuration, STONITH_SWITCH "/@value", NULL);
+	_cleanup_free_ char *value = text_find(configuration, STONITH_SWITCH "/@value", nullptr);
 	bool on;
 	return value && parse_bool(value, &on) && !on;
 }
@@ -307,7 +304,7 @@ static bool has_watchdog(xmlNode *configuration)
 
 static bool could_fence(xmlNode *configuration)
 {
-	return has_watchdog(configuration) || element_find(configuration, STONITH_PRIMITIVES, NULL);
+	return has_watchdog(configuration) || element_find(configuration, STONITH_PRIMITIVES, nullptr);
 }
 
 /* Pacemaker is content with any device, also with one that is stopped, and with a watchdog that has no timeout yet. */
@@ -316,7 +313,7 @@ bool fencing_halts_cluster(xmlNode *configuration)
 	_cleanup_free_ char *watchdog = property_read(configuration, "have-watchdog");
 	bool sbd_runs = false;
 	(void)parse_bool(watchdog, &sbd_runs);
-	bool has_means = sbd_runs || has_watchdog(configuration) || element_find(configuration, "resources//*[@class='stonith']", NULL);
+	bool has_means = sbd_runs || has_watchdog(configuration) || element_find(configuration, "resources//*[@class='stonith']", nullptr);
 	return !has_means && !fencing_is_off(configuration);
 }
 
@@ -331,13 +328,13 @@ static uint64_t number_find(xmlNode *from, const char *expression, const char *n
 /* Tells whether a database has replicas and fewer than three voters, or two nodes have no database yet. */
 static bool has_two_voters(xmlNode *configuration)
 {
-	xmlXPathObject *databases = evaluate(configuration, "resources//primitive[@provider='systole' and @type='mysql']", NULL);
-	uint64_t nodes = number_find(configuration, "count(" MEMBERS ")", NULL);
+	xmlXPathObject *databases = evaluate(configuration, "resources//primitive[@provider='systole' and @type='mysql']", nullptr);
+	uint64_t nodes = number_find(configuration, "count(" MEMBERS ")", nullptr);
 	bool has = !element_at(databases, 0) && nodes == 2;
 	for (int i = 0; element_at(databases, i) && !has; i++) {
 		xmlNode *database = element_at(databases, i);
-		xmlNode *clone = element_find(database, "ancestor::clone | ancestor::master", NULL);
-		_cleanup_free_ char *source = text_find(database, "concat('systole-', @id, '-source')", NULL);
+		xmlNode *clone = element_find(database, "ancestor::clone | ancestor::master", nullptr);
+		_cleanup_free_ char *source = text_find(database, "concat('systole-', @id, '-source')", nullptr);
 		uint64_t non_voting = number_find(configuration, "count(" MEMBERS "[*/nvpair[@name=$name][@value!='']])", source);
 		uint64_t most = clone ? number_find(clone, META, "clone-max") : 1;
 		uint64_t instances = most ? most : nodes;
@@ -356,10 +353,9 @@ static struct breach pair_fenced_check(const struct subject *subject, const stru
 }
 
 /* Finds two voters that have no device or watchdog with which fencing could be switched on. */
-static struct breach pair_witnessed_check(const struct subject *subject, const struct rule *rule)
+static struct breach pair_witnessed_check(const struct subject *subject, const struct rule *)
 {
 	static const char cure[] = "systole setup --apply --ssh --witness NODE";
-	(void)rule;
 	if (!fencing_is_off(subject->configuration) || could_fence(subject->configuration) || !has_two_voters(subject->configuration))
 		return (struct breach){0};
 	return summarised(breach_of(str_dup("false, with two voting nodes"), str_dup(cure), str_dup(cure)));
@@ -367,7 +363,7 @@ static struct breach pair_witnessed_check(const struct subject *subject, const s
 
 static bool node_has_device(xmlNode *configuration, const char *node)
 {
-	xmlXPathObject *devices = evaluate(configuration, STONITH_PRIMITIVES, NULL);
+	xmlXPathObject *devices = evaluate(configuration, STONITH_PRIMITIVES, nullptr);
 	bool covered = false;
 	for (int i = 0; element_at(devices, i) && !covered; i++) {
 		static const char parameter[] = LISTED_HOSTS "[@name=$name]/@value";
@@ -382,21 +378,20 @@ static bool node_has_device(xmlNode *configuration, const char *node)
 /* Returns the name of the first node that no device can fence, or NULL. The caller frees. */
 static char *node_without_device(xmlNode *configuration)
 {
-	xmlXPathObject *nodes = evaluate(configuration, MEMBERS "[@uname]", NULL);
-	char *name = NULL;
+	xmlXPathObject *nodes = evaluate(configuration, MEMBERS "[@uname]", nullptr);
+	char *name = nullptr;
 	for (int i = 0; element_at(nodes, i) && !name; i++) {
-		name = text_find(element_at(nodes, i), "@uname", NULL);
+		name = text_find(element_at(nodes, i), "@uname", nullptr);
 		if (name && node_has_device(configuration, name))
-			str_set(&name, NULL);
+			str_set(&name, nullptr);
 	}
 	xmlXPathFreeObject(nodes);
 	return name;
 }
 
-static struct breach device_check(const struct subject *subject, const struct rule *rule)
+static struct breach device_check(const struct subject *subject, const struct rule *)
 {
 	xmlNode *configuration = subject->configuration;
-	(void)rule;
 	if (has_watchdog(configuration) || (fencing_is_off(configuration) && !subject->sources->wants_fencing))
 		return (struct breach){0};
 	_cleanup_free_ char *found = node_without_device(configuration);
@@ -412,7 +407,7 @@ static struct breach device_check(const struct subject *subject, const struct ru
  * Pacemaker's restart of it takes the address back. */
 static struct breach provider_check(const struct subject *subject, const struct rule *rule)
 {
-	_cleanup_free_ char *address = text_find(subject->configuration, "resources//primitive[" IS_PROVIDER_ADDRESS "]/@id", NULL);
+	_cleanup_free_ char *address = text_find(subject->configuration, "resources//primitive[" IS_PROVIDER_ADDRESS "]/@id", nullptr);
 	if (!address || !fencing_is_off(subject->configuration))
 		return (struct breach){0};
 	struct breach breach = property_check(subject, rule);
@@ -454,13 +449,12 @@ bool pair_ignores_quorum(const struct hazard_sources *sources)
 }
 
 /* Finds a Corosync that sends in clear. Its packets carry the CIB and all node attributes, and without a key anybody can forge them. */
-static struct breach key_check(const struct subject *subject, const struct rule *rule)
+static struct breach key_check(const struct subject *subject, const struct rule *)
 {
 	const char *corosync = subject->sources->corosync;
 	_cleanup_free_ char *version = corosync_value(corosync, "/totem/version"), *secauth = corosync_value(corosync, "/totem/secauth"),
 			    *cipher = corosync_value(corosync, "/totem/crypto_cipher");
 	bool encrypts = cipher ? !str_equal(cipher, "none") : str_equal(secauth, "on");
-	(void)rule;
 	if (!version || encrypts || corosync_facts(corosync).alone)
 		return (struct breach){0};
 	return breach_of(
@@ -473,9 +467,9 @@ static struct breach key_check(const struct subject *subject, const struct rule 
 static struct breach stop_check(const struct subject *subject, const struct rule *rule)
 {
 	if (!fencing_is_off(subject->configuration) ||
-	    element_find(subject->primitive, "operations/op[@name='stop'][@on-fail='ignore']", NULL))
+	    element_find(subject->primitive, "operations/op[@name='stop'][@on-fail='ignore']", nullptr))
 		return (struct breach){0};
-	_cleanup_free_ char *timeout = text_find(subject->primitive, "operations/op[@name='stop']/@timeout", NULL);
+	_cleanup_free_ char *timeout = text_find(subject->primitive, "operations/op[@name='stop']/@timeout", nullptr);
 	_cleanup_free_ char *operation = str_printf("op stop timeout=%s %s", timeout ? timeout : "120s", rule->right);
 	return breach_of(str_dup("blocks"), str_printf("pcs resource update %s %s", subject->resource, operation),
 			 str_printf("crm configure edit %s, and there: %s", subject->resource, operation));
@@ -496,16 +490,15 @@ static struct breach stop_check(const struct subject *subject, const struct rule
 /* Returns the breach of an order constraint that lacks a setting. pcs cannot change one. */
 static struct breach order_breach(xmlNode *order, const char *present, const char *setting)
 {
-	_cleanup_free_ char *id = text_find(order, "@id", NULL);
+	_cleanup_free_ char *id = text_find(order, "@id", nullptr);
 	char *cure = str_printf("cibadmin -M -X '<rsc_order id=\"%s\" %s/>'", id ? id : "", setting);
 	return breach_of(str_dup(present), cure, str_dup(cure));
 }
 
 /* The address must start on a writable primary. A symmetrical order would also stop it before a switchover can be refused. */
-static struct breach start_order_check(const struct subject *subject, const struct rule *rule)
+static struct breach start_order_check(const struct subject *subject, const struct rule *)
 {
 	const char *clone = subject->clone_id, *address = subject->address_id;
-	(void)rule;
 	if (element_find(subject->configuration, ORDER_AFTER("promote") "[@symmetrical='false']", subject->resource))
 		return (struct breach){0};
 	xmlNode *order = element_find(subject->configuration, ORDER_AFTER("promote"), subject->resource);
@@ -517,10 +510,9 @@ static struct breach start_order_check(const struct subject *subject, const stru
 }
 
 /* The address must stay until the primary is read-only, and so through a refused switchover. It must also move if the demotion fails. */
-static struct breach stop_order_check(const struct subject *subject, const struct rule *rule)
+static struct breach stop_order_check(const struct subject *subject, const struct rule *)
 {
 	const char *clone = subject->clone_id, *address = subject->address_id;
-	(void)rule;
 	if (element_find(subject->configuration, ORDER_AFTER("demote") "[@kind='Optional' or @score='0']", subject->resource))
 		return (struct breach){0};
 	xmlNode *order = element_find(subject->configuration, ORDER_AFTER("demote"), subject->resource);
@@ -536,7 +528,8 @@ static struct breach stop_order_check(const struct subject *subject, const struc
 /* Without fencing, clients may have learnt the address from a primary that was cut off. */
 static struct breach announcement_check(const struct subject *subject, const struct rule *rule)
 {
-	_cleanup_free_ char *id = text_find(subject->address, "descendant-or-self::primitive[" IS_IPADDR2 "]" NOT_REANNOUNCED "/@id", NULL);
+	_cleanup_free_ char *id =
+	    text_find(subject->address, "descendant-or-self::primitive[" IS_IPADDR2 "]" NOT_REANNOUNCED "/@id", nullptr);
 	if (!id || !fencing_is_off(subject->configuration))
 		return (struct breach){0};
 	return breach_of(str_dup("not set"),
@@ -551,31 +544,31 @@ static struct breach announcement_check(const struct subject *subject, const str
 
 /* The worst come first, because crm_mon shows one at a time. With the usual names, each message fits into an exit reason. */
 static const struct rule rules[] = {
-    {"clone", TO_DATABASE, clone_check, "a promotable clone", "only a promotable clone gets a primary", NULL},
-    {"promotable", TO_CLONE, promotable_check, "true", "no node is promoted", NULL},
-    {"globally-unique", TO_CLONE, meta_check, "false", "no node is promoted", NULL},
+    {"clone", TO_DATABASE, clone_check, "a promotable clone", "only a promotable clone gets a primary", nullptr},
+    {"promotable", TO_CLONE, promotable_check, "true", "no node is promoted", nullptr},
+    {"globally-unique", TO_CLONE, meta_check, "false", "no node is promoted", nullptr},
     {"promoted-node-max", TO_CLONE, meta_check, "1", "no node is promoted", "0"},
-    {"promoted-max", TO_CLONE, meta_check, "1", "Pacemaker does not aim at one primary", NULL},
-    {"clone-node-max", TO_CLONE, meta_check, "1", "Pacemaker does not aim at one server on a node", NULL},
+    {"promoted-max", TO_CLONE, meta_check, "1", "Pacemaker does not aim at one primary", nullptr},
+    {"clone-node-max", TO_CLONE, meta_check, "1", "Pacemaker does not aim at one server on a node", nullptr},
     {"monitors of the primary", TO_DATABASE, primary_monitor_check, "two, each with a unique interval", "no monitor sees the primary fail",
-     NULL},
-    {"on-fail", TO_DATABASE, on_fail_check, "restart", "a failed primary is not replaced", NULL},
+     nullptr},
+    {"on-fail", TO_DATABASE, on_fail_check, "restart", "a failed primary is not replaced", nullptr},
     {"monitors of the replicas", TO_DATABASE, replica_monitor_check, "two, each with a unique interval", "no monitor tends the replicas",
-     NULL},
-    {"stonith-enabled", TO_CLUSTER, pair_fenced_check, "true", UNFENCED_PAIR, NULL},
-    {"fencing-enabled", TO_CLUSTER, pair_fenced_check, "true", UNFENCED_PAIR, NULL},
-    {"stonith-enabled", TO_CLUSTER, pair_witnessed_check, "a witness, a third database node, or fencing", UNFENCED_PAIR, NULL},
-    {"fencing device", TO_CLUSTER, device_check, "one for each node", "there is no failover from a node that does not answer", NULL},
+     nullptr},
+    {"stonith-enabled", TO_CLUSTER, pair_fenced_check, "true", UNFENCED_PAIR, nullptr},
+    {"fencing-enabled", TO_CLUSTER, pair_fenced_check, "true", UNFENCED_PAIR, nullptr},
+    {"stonith-enabled", TO_CLUSTER, pair_witnessed_check, "a witness, a third database node, or fencing", UNFENCED_PAIR, nullptr},
+    {"fencing device", TO_CLUSTER, device_check, "one for each node", "there is no failover from a node that does not answer", nullptr},
     {"two_node", TO_CLUSTER, pair_option_check, "1", "one node alone has no quorum", "unset 0"},
     {"wait_for_all", TO_CLUSTER, pair_option_check, "1", "a lone node fences its peer", "0"},
     {"no-quorum-policy", TO_CLUSTER, provider_check, "stop", "a primary that is cut off may take the address back", "freeze"},
     {"no-quorum-policy", TO_CLUSTER, property_check, "stop", "both sides of a network split keep running", "ignore"},
-    {"shutdown-lock", TO_CLUSTER, lock_check, "false", "the virtual IP waits for a node that was shut down", NULL},
-    {"order of demotion and address", TO_ADDRESS, stop_order_check, "kind=Optional", "the virtual IP stops at the wrong time", NULL},
-    {"order of promotion and address", TO_ADDRESS, start_order_check, "symmetrical=false", "the virtual IP moves too early", NULL},
-    {"a stop that fails", TO_DATABASE, stop_check, "on-fail=ignore", "a disk that hangs blocks every promotion", NULL},
-    {"arp_count_refresh", TO_ADDRESS, announcement_check, "1", "clients may keep sending to an old primary", NULL},
-    {"key of Corosync", TO_CLUSTER, key_check, "one, with crypto_cipher: aes256", "Corosync is not encrypted", NULL},
+    {"shutdown-lock", TO_CLUSTER, lock_check, "false", "the virtual IP waits for a node that was shut down", nullptr},
+    {"order of demotion and address", TO_ADDRESS, stop_order_check, "kind=Optional", "the virtual IP stops at the wrong time", nullptr},
+    {"order of promotion and address", TO_ADDRESS, start_order_check, "symmetrical=false", "the virtual IP moves too early", nullptr},
+    {"a stop that fails", TO_DATABASE, stop_check, "on-fail=ignore", "a disk that hangs blocks every promotion", nullptr},
+    {"arp_count_refresh", TO_ADDRESS, announcement_check, "1", "clients may keep sending to an old primary", nullptr},
+    {"key of Corosync", TO_CLUSTER, key_check, "one, with crypto_cipher: aes256", "Corosync is not encrypted", nullptr},
 };
 
 static bool rule_applies(const struct subject *subject, const struct rule *rule)
@@ -604,14 +597,14 @@ static size_t rules_apply(const struct hazard_sources *sources, const char *reso
 	if (resource)
 		subject.primitive = element_find(configuration, "resources//primitive[@id=$name]", resource);
 	if (subject.primitive)
-		subject.clone = element_find(subject.primitive, "ancestor::clone | ancestor::master", NULL);
+		subject.clone = element_find(subject.primitive, "ancestor::clone | ancestor::master", nullptr);
 	if (subject.clone) {
-		subject.clone_id = text_find(subject.clone, "@id", NULL);
+		subject.clone_id = text_find(subject.clone, "@id", nullptr);
 		subject.address = element_find(configuration, VIRTUAL_IP, resource);
 	}
 	if (subject.address)
-		subject.address_id = text_find(subject.address, "@id", NULL);
-	for (const struct rule *rule = rules; rule < rules + ARRAY_LENGTH(rules); rule++) {
+		subject.address_id = text_find(subject.address, "@id", nullptr);
+	for (const struct rule *rule = rules; rule < rules + countof(rules); rule++) {
 		if (!rule_applies(&subject, rule))
 			continue;
 		struct breach breach = rule->check(&subject, rule);
@@ -653,7 +646,7 @@ static void message_keep(void *data, const struct hazard *hazard)
 
 char *hazard_message(const struct hazard_sources *sources, const char *resource)
 {
-	char *message = NULL;
+	char *message = nullptr;
 	(void)rules_apply(sources, resource, true, message_keep, &message);
 	return message;
 }

@@ -1,7 +1,5 @@
 #include "io/cluster_references.h"
 
-#include <stdbool.h>
-
 #include "base/str.h"
 
 static bool element_is(const xmlNode *element, const char *kind)
@@ -13,7 +11,7 @@ static bool element_is(const xmlNode *element, const char *kind)
 static const char *attribute_of(const xmlNode *element, const char *name)
 {
 	const xmlAttr *attribute = xmlHasProp(element, BAD_CAST name);
-	return attribute && attribute->children ? (const char *)attribute->children->content : NULL;
+	return attribute && attribute->children ? (const char *)attribute->children->content : nullptr;
 }
 
 /* Returns the element of this kind and id below `within`, or NULL. */
@@ -25,7 +23,7 @@ static xmlNode *target_find(xmlNode *within, const char *kind, const char *id)
 		if (found)
 			return found;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Tells whether an operation is for the primary. All other roles count as one, for a template. */
@@ -82,7 +80,7 @@ static void element_resolve(xmlNode *element, xmlNode *original)
 		return;
 	bool is_primitive = element_is(element, "primitive");
 	const char *id = attribute_of(element, is_primitive ? "template" : "id-ref");
-	xmlNode *target = id ? target_find(original, is_primitive ? "template" : (const char *)element->name, id) : NULL;
+	xmlNode *target = id ? target_find(original, is_primitive ? "template" : (const char *)element->name, id) : nullptr;
 	if (target)
 		inherit(element, target);
 	for (xmlNode *child = xmlFirstElementChild(element); child; child = xmlNextElementSibling(child))

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -43,7 +42,7 @@ void log_close(void)
 	if (state.trace_fd >= 0)
 		close(state.trace_fd);
 	state.open = state.tried = false;
-	state.module = NULL;
+	state.module = nullptr;
 	state.trace_fd = -1;
 }
 
@@ -75,7 +74,7 @@ static void module_want(void)
 	state.tried = true;
 	state.module = log_module_load();
 	if (state.module)
-		state.module->open(state.identity, *state.facility ? state.facility : NULL);
+		state.module->open(state.identity, *state.facility ? state.facility : nullptr);
 }
 
 /* Whole, however long: `systole explain` reads it again. One write a line; a full disk costs the trace, never the action. */
@@ -94,7 +93,7 @@ static char *text_make(const char *fmt, va_list arguments)
 	va_list again;
 
 	va_copy(again, arguments);
-	int length = vsnprintf(NULL, 0, fmt, again);
+	int length = vsnprintf(nullptr, 0, fmt, again);
 	va_end(again);
 	char *text = mem_alloc((size_t)(length > 0 ? length : 0) + 1);
 	if (length > 0)

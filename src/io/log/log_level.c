@@ -8,7 +8,7 @@ static const char *const names[] = {
     [LOG_LEVEL_INFO] = "INFO",
     [LOG_LEVEL_TRACE] = "TRACE",
 };
-_Static_assert(ARRAY_LENGTH(names) == LOG_LEVEL_COUNT, "one row a level");
+static_assert(countof(names) == LOG_LEVEL_COUNT, "one row a level");
 
 const char *log_level_name(enum log_level level)
 {

@@ -3,7 +3,6 @@
 
 #include <qb/qbdefs.h>
 #include <qb/qblog.h>
-#include <stdbool.h>
 #include <syslog.h>
 
 #include "base/str.h"
@@ -17,7 +16,7 @@ static const uint8_t priorities[] = {
     [LOG_LEVEL_INFO] = LOG_INFO,
     [LOG_LEVEL_TRACE] = LOG_DEBUG, /* log.c writes it by itself */
 };
-_Static_assert(ARRAY_LENGTH(priorities) == LOG_LEVEL_COUNT, "one row a level");
+static_assert(countof(priorities) == LOG_LEVEL_COUNT, "one row a level");
 
 static bool to_syslog;
 
@@ -58,7 +57,7 @@ static void qb_open(const char *identity, const char *facility)
 
 static void qb_close(void)
 {
-	qb_log_filter_fn_set(NULL);
+	qb_log_filter_fn_set(nullptr);
 	qb_log_fini();
 }
 

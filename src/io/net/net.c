@@ -50,7 +50,7 @@ static void netlink_close(struct mnl_socket **netlink)
 static int ask_on(int bus, struct nlmsghdr *request, mnl_cb_t each, void *data)
 {
 	_cleanup_(netlink_close) struct mnl_socket *netlink = mnl_socket_open2(bus, SOCK_CLOEXEC);
-	_Alignas(struct nlmsghdr) char buffer[BUFFER];
+	alignas(struct nlmsghdr) char buffer[BUFFER];
 	int more = MNL_CB_OK;
 	if (!netlink)
 		return -1;
@@ -80,7 +80,7 @@ static int ask(struct nlmsghdr *request, mnl_cb_t each, void *data)
 /* A list that was changed while it was read is read again. */
 static int list(int type, const void *header, size_t size, mnl_cb_t each, void *data, size_t *count)
 {
-	_Alignas(struct nlmsghdr) char buffer[256];
+	alignas(struct nlmsghdr) char buffer[256];
 	int rc = -1;
 	errno = EINTR;
 	for (unsigned int tries = 0; rc && errno == EINTR && tries < 100; tries++) {
@@ -154,7 +154,7 @@ static int link_read(const struct nlmsghdr *message, void *data)
 
 int net_link(const char *name, unsigned int index, struct net_link *ret, struct error *err)
 {
-	_Alignas(struct nlmsghdr) char buffer[256];
+	alignas(struct nlmsghdr) char buffer[256];
 	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 	struct ifinfomsg *info = mnl_nlmsg_put_extra_header(request, sizeof(*info));
 	struct net_link link = {0};
@@ -192,14 +192,14 @@ bool net_is_ours(const struct hardware *hardware)
 
 int net_link_raise(const struct net_link *link, struct error *err)
 {
-	_Alignas(struct nlmsghdr) char buffer[256];
+	alignas(struct nlmsghdr) char buffer[256];
 	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 	struct ifinfomsg *info = mnl_nlmsg_put_extra_header(request, sizeof(*info));
 	request->nlmsg_type = RTM_NEWLINK;
 	request->nlmsg_flags = NLM_F_ACK;
 	info->ifi_index = (int)link->index;
 	info->ifi_flags = info->ifi_change = IFF_UP;
-	return ask(request, NULL, NULL) ? failed(err, "the interface cannot be set up") : 0;
+	return ask(request, nullptr, nullptr) ? failed(err, "the interface cannot be set up") : 0;
 }
 
 static int address_read(const struct nlmsghdr *message, void *data)
@@ -281,7 +281,7 @@ static struct nlmsghdr *address_request(char *buffer, uint16_t type, struct plac
 
 int net_address_give(struct place place, const struct net_give *give, struct error *err)
 {
-	_Alignas(struct nlmsghdr) char buffer[256];
+	alignas(struct nlmsghdr) char buffer[256];
 	struct nlmsghdr *request = address_request(buffer, RTM_NEWADDR, place, &give->ip);
 	struct ifa_cacheinfo life = {.ifa_prefered = give->preferred_s, .ifa_valid = UINT32_MAX};
 	request->nlmsg_flags |= NLM_F_CREATE | NLM_F_EXCL;
@@ -293,14 +293,14 @@ int net_address_give(struct place place, const struct net_give *give, struct err
 	mnl_attr_put_u32(request, IFA_FLAGS, (give->ip.length == 16 ? IFA_F_NODAD : 0u) | (give->no_route ? IFA_F_NOPREFIXROUTE : 0u));
 	if (give->ip.length == 16)
 		mnl_attr_put(request, IFA_CACHEINFO, sizeof(life), &life);
-	return ask(request, NULL, NULL) && errno != EEXIST ? failed(err, "the kernel refuses the address") : 0;
+	return ask(request, nullptr, nullptr) && errno != EEXIST ? failed(err, "the kernel refuses the address") : 0;
 }
 
 int net_address_take(struct place place, const struct ip *ip, struct error *err)
 {
-	_Alignas(struct nlmsghdr) char buffer[256];
+	alignas(struct nlmsghdr) char buffer[256];
 	struct nlmsghdr *request = address_request(buffer, RTM_DELADDR, place, ip);
-	bool gone = ask(request, NULL, NULL) == 0 || errno == EADDRNOTAVAIL || errno == ENODEV;
+	bool gone = ask(request, nullptr, nullptr) == 0 || errno == EADDRNOTAVAIL || errno == ENODEV;
 	return gone ? 0 : failed(err, "the kernel does not remove the address");
 }
 
@@ -309,8 +309,8 @@ void net_own_addresses_add(struct strbuf *list)
 	static const struct ip families[] = {{.length = 4}, {.length = 16}};
 	struct net_addresses own = {0};
 	char text[IP_TEXT];
-	for (size_t family = 0; family < ARRAY_LENGTH(families); family++) {
-		(void)net_addresses(&families[family], &own, NULL);
+	for (size_t family = 0; family < countof(families); family++) {
+		(void)net_addresses(&families[family], &own, nullptr);
 		for (size_t i = 0; i < own.count; i++)
 			if (!str_starts(ip_text(&own.items[i].ip, text), "fe80:"))
 				strbuf_addf(list, "%s ", text);
@@ -327,12 +327,12 @@ unsigned int net_drop_addresses(const char *addresses)
 		struct net_link link;
 		struct ip ip;
 		if (ip_parse(word, &ip))
-			(void)net_addresses(&ip, &own, NULL);
+			(void)net_addresses(&ip, &own, nullptr);
 		for (size_t i = 0; i < own.count; i++) {
 			/* One on the loopback interface answers nobody: LVS keeps it there. */
-			if (!ip_equal(&own.items[i].ip, &ip) || net_link(NULL, own.items[i].link, &link, NULL) || link.loopback)
+			if (!ip_equal(&own.items[i].ip, &ip) || net_link(nullptr, own.items[i].link, &link, nullptr) || link.loopback)
 				continue;
-			(void)net_address_take((struct place){link.index, own.items[i].prefix}, &ip, NULL);
+			(void)net_address_take((struct place){link.index, own.items[i].prefix}, &ip, nullptr);
 			count++;
 		}
 		free(own.items);
@@ -359,14 +359,14 @@ int net_find_interface(const char *address, const char *nic, struct interface *r
 	struct net_link found = {0}, link;
 	struct ip ip;
 	bool holds = false;
-	int rc = *nic ? net_link(nic, 0, &found, NULL) : 0;
+	int rc = *nic ? net_link(nic, 0, &found, nullptr) : 0;
 	if (rc == 0 && ip_parse(address, &ip))
-		rc = net_addresses(&ip, &own, NULL);
+		rc = net_addresses(&ip, &own, nullptr);
 	for (size_t i = 0; rc == 0 && !holds && i < own.count; i++) {
 		const struct net_address *one = &own.items[i];
 		if (!ip_equal(&one->ip, &ip) && (*nic || found.running || !ip_in(&ip, &one->ip, one->prefix)))
 			continue;
-		rc = net_link(NULL, one->link, &link, NULL);
+		rc = net_link(nullptr, one->link, &link, nullptr);
 		if (rc == 0 && !link.loopback) {
 			found = link;
 			holds = ip_equal(&one->ip, &ip);
@@ -403,7 +403,7 @@ int net_egress_set(unsigned int link, uint32_t handle, const struct sock_filter 
 	_cleanup_free_ char *buffer = mem_alloc(256 + count * sizeof(*code));
 	const struct tcmsg qdisc = {.tcm_ifindex = (int)link, .tcm_handle = TC_H_MAJ(TC_H_CLSACT), .tcm_parent = TC_H_CLSACT};
 	/* The kernel accepts this where clsact exists, and refuses it where the qdisc "ingress" has its place. */
-	if (ask(tc_request(buffer, RTM_NEWQDISC, "clsact", qdisc), NULL, NULL))
+	if (ask(tc_request(buffer, RTM_NEWQDISC, "clsact", qdisc), nullptr, nullptr))
 		return failed(err, "the kernel refuses the qdisc clsact");
 	struct nlmsghdr *request = tc_request(buffer, RTM_NEWTFILTER, "bpf", egress_filter(link, handle));
 	struct nlattr *options = mnl_attr_nest_start(request, TCA_OPTIONS);
@@ -411,13 +411,13 @@ int net_egress_set(unsigned int link, uint32_t handle, const struct sock_filter 
 	mnl_attr_put(request, TCA_BPF_OPS, count * sizeof(*code), code);
 	mnl_attr_put_u32(request, TCA_BPF_FLAGS, TCA_BPF_FLAG_ACT_DIRECT);
 	mnl_attr_nest_end(request, options);
-	return ask(request, NULL, NULL) ? failed(err, "the kernel refuses a tc filter of the kind bpf") : 0;
+	return ask(request, nullptr, nullptr) ? failed(err, "the kernel refuses a tc filter of the kind bpf") : 0;
 }
 
 int net_egress_remove(unsigned int link, uint32_t handle, struct error *err)
 {
-	_Alignas(struct nlmsghdr) char buffer[256];
-	if (ask(tc_request(buffer, RTM_DELTFILTER, "bpf", egress_filter(link, handle)), NULL, NULL) == 0)
+	alignas(struct nlmsghdr) char buffer[256];
+	if (ask(tc_request(buffer, RTM_DELTFILTER, "bpf", egress_filter(link, handle)), nullptr, nullptr) == 0)
 		return 0;
 	bool absent = errno == ENOENT || errno == EINVAL || errno == ENODEV || errno == EOPNOTSUPP;
 	return absent ? 0 : failed(err, "the kernel does not remove the tc filter");
@@ -431,5 +431,5 @@ bool net_table_is_missing(const char *name)
 	request->nlmsg_type = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETTABLE;
 	info->nfgen_family = NFPROTO_INET;
 	mnl_attr_put_strz(request, NFTA_TABLE_NAME, name);
-	return ask_on(NETLINK_NETFILTER, request, NULL, NULL) && errno == ENOENT;
+	return ask_on(NETLINK_NETFILTER, request, nullptr, nullptr) && errno == ENOENT;
 }

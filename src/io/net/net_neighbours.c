@@ -112,8 +112,8 @@ int net_announce(const struct net_link *link, const struct ip *ip, int *fd, stru
 void net_announce_on(const char *interface, const struct ip *ip, int *fd)
 {
 	struct net_link link = {0};
-	(void)net_link(interface, 0, &link, NULL);
-	if (link.arp && link.own.length && (*fd = neighbours_open(&link, ip, NULL)) >= 0)
+	(void)net_link(interface, 0, &link, nullptr);
+	if (link.arp && link.own.length && (*fd = neighbours_open(&link, ip, nullptr)) >= 0)
 		(void)net_announce(&link, ip, fd, &(struct error){0});
 }
 
@@ -136,7 +136,7 @@ static bool hear(int fd, const struct ip *ip, uint64_t deadline_ms, struct hardw
 
 bool net_seek_other(const struct net_link *link, const struct ip *ip, unsigned int times, uint64_t wait_ms, struct hardware *ret)
 {
-	_cleanup_close_ int fd = neighbours_open(link, ip, NULL);
+	_cleanup_close_ int fd = neighbours_open(link, ip, nullptr);
 	for (unsigned int i = 0; fd >= 0 && i < times; i++)
 		if (say(fd, SAYING_ASK, link, ip) == 0 && hear(fd, ip, clock_now_ms() + wait_ms, ret))
 			return true;

@@ -83,7 +83,7 @@ static int syns_filter(int fd, const struct ip *ip, uint16_t port, uint32_t ipv6
 	    BPF_STMT(BPF_RET, 2 * TCP_HEADER_MAX),
 	    BPF_STMT(BPF_RET, 0),
 	};
-	const struct sock_fprog filter = {.len = ARRAY_LENGTH(code), .filter = code};
+	const struct sock_fprog filter = {.len = countof(code), .filter = code};
 	if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter))) {
 		close(fd);
 		return -1;

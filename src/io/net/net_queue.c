@@ -63,7 +63,7 @@ static int packet_take(const struct nlmsghdr *message, void *data)
 /* Reads the messages that have arrived. Returns -1, with errno, also if one of them refuses an earlier request. */
 static int messages_take(struct net_queue *queue)
 {
-	_Alignas(struct nlmsghdr) char buffer[MESSAGE_BYTES];
+	alignas(struct nlmsghdr) char buffer[MESSAGE_BYTES];
 	for (unsigned int count = 0; count < TAKEN_MAX; count++) {
 		ssize_t length = recv(queue->fd, buffer, sizeof(buffer), MSG_DONTWAIT);
 		if (length < 0)
@@ -77,7 +77,7 @@ static int messages_take(struct net_queue *queue)
 
 int net_queue_open(uint16_t number, struct net_queue *ret, struct error *err)
 {
-	_Alignas(struct nlmsghdr) char buffer[REQUEST_BYTES] = {0};
+	alignas(struct nlmsghdr) char buffer[REQUEST_BYTES] = {0};
 	const struct nfqnl_msg_config_cmd command = {.command = NFQNL_CFG_CMD_BIND};
 	const struct nfqnl_msg_config_params copied = {.copy_range = htonl(HEADERS_BYTES), .copy_mode = NFQNL_COPY_PACKET};
 	struct nlmsghdr *request = request_begin(buffer, NFQNL_MSG_CONFIG, number);
@@ -108,7 +108,7 @@ int net_queue_take(struct net_queue *queue, struct error *err)
 
 int net_queue_release(struct net_queue *queue, struct error *err)
 {
-	_Alignas(struct nlmsghdr) char buffer[REQUEST_BYTES] = {0};
+	alignas(struct nlmsghdr) char buffer[REQUEST_BYTES] = {0};
 	const struct nfqnl_msg_verdict_hdr verdict = {.verdict = htonl(NF_ACCEPT), .id = htonl(queue->last_id)};
 	struct nlmsghdr *request = request_begin(buffer, NFQNL_MSG_VERDICT_BATCH, queue->number);
 	mnl_attr_put(request, NFQA_VERDICT_HDR, sizeof(verdict), &verdict);

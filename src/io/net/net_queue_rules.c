@@ -45,7 +45,7 @@ enum queue_way {
 
 /* Messages that the kernel carries out all, or not at all. */
 struct batch {
-	_Alignas(struct nlmsghdr) char bytes[BATCH_BYTES];
+	alignas(struct nlmsghdr) char bytes[BATCH_BYTES];
 	struct nlmsghdr *message;   /* the last one */
 	struct nlattr *expressions; /* of that message, if it is a rule */
 };
@@ -84,7 +84,7 @@ static int batch_send(int owner, struct batch *batch)
 {
 	/* With an address, the kernel asks only for the sender's privileges. Whoever has opened the socket has none. */
 	const struct sockaddr_nl kernel = {.nl_family = AF_NETLINK};
-	_Alignas(struct nlmsghdr) char answer[BATCH_BYTES];
+	alignas(struct nlmsghdr) char answer[BATCH_BYTES];
 	batch->message->nlmsg_flags |= NLM_F_ACK;
 	size_t size = (size_t)((char *)mnl_nlmsg_get_payload_tail(message_add(batch, NFNL_MSG_BATCH_END, 0)) - batch->bytes);
 	while (recv(owner, answer, sizeof(answer), MSG_DONTWAIT) > 0)
@@ -92,7 +92,7 @@ static int batch_send(int owner, struct batch *batch)
 	if (sendto(owner, batch->bytes, size, 0, (const struct sockaddr *)&kernel, sizeof(kernel)) < 0)
 		return -1;
 	ssize_t length = recv(owner, answer, sizeof(answer), MSG_DONTWAIT);
-	return length < 0 || mnl_cb_run(answer, (size_t)length, 0, 0, NULL, NULL) == MNL_CB_ERROR ? -1 : 0;
+	return length < 0 || mnl_cb_run(answer, (size_t)length, 0, 0, nullptr, nullptr) == MNL_CB_ERROR ? -1 : 0;
 }
 
 /* --- Expressions. Each works on the first register, and a rule ends at the first one that fails. --- */

@@ -78,7 +78,7 @@ static char *code_make(const char *addresses, struct code *code)
 static int link_silence(unsigned int index, uint32_t handle, const struct code *code, struct error *err)
 {
 	struct net_link link;
-	if (net_link(NULL, index, &link, err))
+	if (net_link(nullptr, index, &link, err))
 		return -1;
 	if (link.type == ARPHRD_ETHER)
 		return net_egress_set(index, handle, code->items, code->count, err);
@@ -112,7 +112,7 @@ bool net_can_silence(void)
 	if (own < 0)
 		return false;
 	if (setns(own, CLONE_NEWNET) == 0 && unshare(CLONE_NEWNET) == 0) { /* the first call proves the way back */
-		can = net_egress_set(if_nametoindex("lo"), 1, &pass, 1, NULL) == 0;
+		can = net_egress_set(if_nametoindex("lo"), 1, &pass, 1, nullptr) == 0;
 		if (setns(own, CLONE_NEWNET))
 			abort();
 	}

@@ -137,7 +137,7 @@ bool proc_held_up(const struct proc *proc, uint64_t *ret_starved_ms, bool *ret_b
 	*ret_starved_ms = 0;
 	*ret_by_disk = false;
 	/* A thread is found under its own number, too. */
-	while ((entry = readdir(tasks)) != NULL) {
+	while ((entry = readdir(tasks)) != nullptr) {
 		if (!parse_u64(entry->d_name, 1, INT32_MAX, &number))
 			continue;
 		if (proc_delayed_ms(&(struct proc){.pid = (pid_t)number}, &ms))
@@ -248,7 +248,7 @@ int proc_find_server(const char *dir, struct proc *ret, struct error *err)
 		struct proc proc;
 		uint64_t pid;
 
-		if (parse_u64(entry->d_name, 2, INT32_MAX, &pid) && is_server((pid_t)pid) && proc_of_pid((pid_t)pid, &proc, NULL) == 0 &&
+		if (parse_u64(entry->d_name, 2, INT32_MAX, &pid) && is_server((pid_t)pid) && proc_of_pid((pid_t)pid, &proc, nullptr) == 0 &&
 		    proc_works_in(&proc, dir))
 			found = proc;
 	}
@@ -274,19 +274,19 @@ char *proc_option(const struct proc *proc, const char *option)
 	for (const char *argument = text; argument < text + length; argument += strlen(argument) + 1)
 		if (same_option(argument, option))
 			return str_dup(argument[strlen(option)] == '=' ? argument + strlen(option) + 1 : "");
-	return NULL;
+	return nullptr;
 }
 
 char **proc_arguments(const struct proc *proc)
 {
 	char text[32768];
 	size_t length = read_strings(proc->pid, "cmdline", text, sizeof(text)), count = 0;
-	char **arguments = NULL;
+	char **arguments = nullptr;
 
 	for (const char *argument = text; argument < text + length; argument += strlen(argument) + 1) {
 		arguments = mem_grow(arguments, count + 2, sizeof(*arguments));
 		arguments[count++] = str_dup(argument);
-		arguments[count] = NULL;
+		arguments[count] = nullptr;
 	}
 	return arguments;
 }
@@ -334,7 +334,7 @@ char **proc_environment(const struct proc *proc)
 	for (const char *variable = text; variable < text + length; variable += strlen(variable) + 1) {
 		variables = mem_grow(variables, count + 2, sizeof(*variables));
 		variables[count++] = str_dup(variable);
-		variables[count] = NULL;
+		variables[count] = nullptr;
 	}
 	return variables;
 }
@@ -347,10 +347,10 @@ char *proc_unit(const struct proc *proc)
 	read_strings(proc->pid, "cgroup", text, sizeof(text));
 	end = strstr(text, ".service\n");
 	if (!end)
-		return NULL;
+		return nullptr;
 	*end = '\0';
 	name = strrchr(text, '/');
-	return name ? str_dup(name + 1) : NULL;
+	return name ? str_dup(name + 1) : nullptr;
 }
 
 /* --- Markers --- */
@@ -358,7 +358,7 @@ char *proc_unit(const struct proc *proc)
 static int read_boot_id(char **ret, struct error *err)
 {
 	const char *path = "/proc/sys/kernel/random/boot_id";
-	char *text = NULL;
+	char *text = nullptr;
 
 	if (file_read(path, 100, &text, err) < 0)
 		return -1;
@@ -371,8 +371,8 @@ static int read_boot_id(char **ret, struct error *err)
 
 int proc_marker_write(const char *path, const struct proc *proc, struct error *err)
 {
-	_cleanup_free_ char *boot_id = NULL;
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *boot_id = nullptr;
+	_cleanup_free_ char *text = nullptr;
 
 	if (read_boot_id(&boot_id, err) < 0)
 		return -1;
@@ -387,7 +387,7 @@ static char *next_word(char **rest)
 	size_t length = strcspn(word, " \n");
 
 	if (length == 0)
-		return NULL;
+		return nullptr;
 	*rest = word + length + (word[length] != '\0');
 	word[length] = '\0';
 	return word;
@@ -395,8 +395,8 @@ static char *next_word(char **rest)
 
 int proc_marker_read(const char *path, struct proc *ret, struct error *err)
 {
-	_cleanup_free_ char *text = NULL;
-	_cleanup_free_ char *boot_id = NULL;
+	_cleanup_free_ char *text = nullptr;
+	_cleanup_free_ char *boot_id = nullptr;
 	uint64_t pid, start_time;
 	char *rest, *words[3];
 
@@ -404,7 +404,7 @@ int proc_marker_read(const char *path, struct proc *ret, struct error *err)
 		return -1;
 	*ret = (struct proc){0};
 	rest = text ? text : (char[]){""};
-	for (size_t i = 0; i < ARRAY_LENGTH(words); i++)
+	for (size_t i = 0; i < countof(words); i++)
 		if (!(words[i] = next_word(&rest)))
 			return 0;
 	if (*rest == '\0' && str_equal(words[2], boot_id) && parse_u64(words[0], 2, INT32_MAX, &pid) &&

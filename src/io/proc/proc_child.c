@@ -44,7 +44,7 @@ static const char *const STEP_NAMES[] = {
     [STEP_DIRECTORY] = "cannot enter its working directory",
     [STEP_EXEC] = "cannot run it",
 };
-_Static_assert(ARRAY_LENGTH(STEP_NAMES) == STEP_COUNT, "each step has a name");
+static_assert(countof(STEP_NAMES) == STEP_COUNT, "each step has a name");
 
 struct report {
 	enum step step;
@@ -68,13 +68,13 @@ int child_prepare(struct child *child, enum child_kind kind, char *const *argv, 
 	if (uid != geteuid()) {
 		struct passwd *pw = getpwuid(uid);
 
-		c.group_count = ARRAY_LENGTH(c.groups);
+		c.group_count = countof(c.groups);
 		c.groups[0] = gid;
 		if (!pw)
 			c.group_count = 1;
 		else if (getgrouplist(pw->pw_name, gid, c.groups, &c.group_count) < 0)
 			return error_set(err, OCF_ERR_INSTALLED, "the user '%s' is in more than %zu groups", pw->pw_name,
-					 ARRAY_LENGTH(c.groups));
+					 countof(c.groups));
 	}
 	*child = c;
 	return 0;
@@ -82,7 +82,7 @@ int child_prepare(struct child *child, enum child_kind kind, char *const *argv, 
 
 int child_add_site(struct child *child, struct names *variables, struct error *err)
 {
-	static const char *const usual[] = {ENVIRONMENT, NULL};
+	static const char *const usual[] = {ENVIRONMENT, nullptr};
 	_cleanup_(names_clear) struct names site = {0};
 
 	if (site_environment_read(&site, err) < 0)
@@ -93,7 +93,7 @@ int child_add_site(struct child *child, struct names *variables, struct error *e
 	for (size_t i = 0; i < site.count; i++)
 		if (child->uid == 0 || !str_starts(site.items[i], "RCLONE_"))
 			names_add(variables, str_dup(site.items[i]));
-	names_add(variables, NULL);
+	names_add(variables, nullptr);
 	child->environment = (const char *const *)variables->items;
 	child->no_core = child->no_core || site.count;
 	return 0;
@@ -106,9 +106,9 @@ void child_reset_signals(void)
 
 	/* The client library ignores SIGPIPE for the whole process, and exec keeps that. */
 	for (int signal = 1; signal < NSIG; signal++)
-		sigaction(signal, &action, NULL);
+		sigaction(signal, &action, nullptr);
 	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
+	sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
 bool child_wait_gate(int fd)
@@ -224,9 +224,9 @@ static void filter_owner_open(void)
 		close(fd);
 }
 
-__attribute__((noreturn)) static void run_child(const struct child *child, pid_t parent)
+[[noreturn]] static void run_child(const struct child *child, pid_t parent)
 {
-	const char *const environment[] = {ENVIRONMENT, child->zone, NULL};
+	const char *const environment[] = {ENVIRONMENT, child->zone, nullptr};
 	struct report report = {.step = STEP_SESSION};
 	int status_fd = child->status_fd;
 	ssize_t ignored;
@@ -344,7 +344,7 @@ void child_kill(struct child *child)
 	/* Not reaped yet, so neither number can mean somebody else. A helper leads its group, a server its session's group. */
 	kill(-child->pid, SIGKILL);
 	kill(child->pid, SIGKILL);
-	while (waitpid(child->pid, NULL, WNOHANG) == 0 && clock_left_ms(deadline_ms) > 0)
+	while (waitpid(child->pid, nullptr, WNOHANG) == 0 && clock_left_ms(deadline_ms) > 0)
 		clock_pause_ms(1);
 }
 
@@ -353,7 +353,7 @@ static bool is_missing(int number)
 {
 	static const int numbers[] = {ENOENT, ENOTDIR, EACCES, ENOEXEC, ELOOP, ENAMETOOLONG, EISDIR, ELIBBAD};
 
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+	for (size_t i = 0; i < countof(numbers); i++)
 		if (numbers[i] == number)
 			return true;
 	return false;

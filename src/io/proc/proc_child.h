@@ -1,9 +1,7 @@
 /* proc_child.h - what every program that we start goes through between fork and exec. It never runs anything but exec in the child:
  * no allocation, no stdio, no locks, so it is right even when other threads exist. */
-#ifndef SYSTOLE_IO_PROC_CHILD_H
-#define SYSTOLE_IO_PROC_CHILD_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -42,13 +40,13 @@ struct child {
 };
 
 /* Checks argv, fills uid, gid and the account's supplementary groups: the server may read its TLS key through one of them. */
-int child_prepare(struct child *child, enum child_kind kind, char *const *argv, uid_t uid, gid_t gid, struct error *err);
+[[nodiscard]] int child_prepare(struct child *child, enum child_kind kind, char *const *argv, uid_t uid, gid_t gid, struct error *err);
 /* Adds the site's variables to its environment. They are kept in `variables`, which must last until child_start(). */
-int child_add_site(struct child *child, struct names *variables, struct error *err);
-int child_start(struct child *child, struct error *err);
+[[nodiscard]] int child_add_site(struct child *child, struct names *variables, struct error *err);
+[[nodiscard]] int child_start(struct child *child, struct error *err);
 void child_release(struct child *child);
 /* Returns when the program runs; -1: it does not, and the child is gone. */
-int child_confirm(struct child *child, uint64_t deadline_ms, struct error *err);
+[[nodiscard]] int child_confirm(struct child *child, uint64_t deadline_ms, struct error *err);
 /* It is not reaped by this. */
 bool child_has_ended(const struct child *child);
 /* Kills and reaps. Bounded: a process that cannot die is left to init. */
@@ -62,5 +60,3 @@ bool child_wait_readable(int fd, uint64_t deadline_ms);
 
 void fd_closep(int *fd);
 #define _cleanup_close_ _cleanup_(fd_closep)
-
-#endif

@@ -40,7 +40,7 @@ struct proc proc_find_daemon(const char *name, const char *user)
 	uint64_t pid;
 	for (const struct dirent *entry; list && (entry = readdir(list));)
 		if (parse_u64(entry->d_name, 2, INT32_MAX, &pid) && is_daemon(entry->d_name, name, uid) &&
-		    proc_of_pid((pid_t)pid, &one, NULL) == 0 && (!found.pid || one.start_time < found.start_time))
+		    proc_of_pid((pid_t)pid, &one, nullptr) == 0 && (!found.pid || one.start_time < found.start_time))
 			found = one;
 	if (list)
 		closedir(list);
@@ -51,11 +51,11 @@ uint64_t proc_descriptors_left(const struct proc *proc)
 {
 	static const char row[] = "Max open files";
 	_cleanup_free_ char *directory = str_printf("/proc/%d/fd", (int)proc->pid), *file = str_printf("/proc/%d/limits", (int)proc->pid),
-			    *limits = NULL;
+			    *limits = nullptr;
 	_cleanup_(names_clear) struct names open = {0};
-	const char *at = file_read(file, 8192, &limits, NULL) == 0 && limits ? strstr(limits, row) : NULL;
+	const char *at = file_read(file, 8192, &limits, nullptr) == 0 && limits ? strstr(limits, row) : nullptr;
 	uint64_t limit;
-	if (!at || dir_list_unsorted(directory, &open, NULL))
+	if (!at || dir_list_unsorted(directory, &open, nullptr))
 		return UINT64_MAX;
 	at += strlen(row) + strspn(at + strlen(row), " ");
 	return !parse_digits(&at, &limit) ? UINT64_MAX : limit > open.count ? limit - open.count : 0;

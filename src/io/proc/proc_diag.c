@@ -98,7 +98,7 @@ static struct totals totals_read(unsigned int port, const char *addresses)
 
 uint64_t diag_sent(unsigned int port)
 {
-	return totals_read(port, NULL).bytes;
+	return totals_read(port, nullptr).bytes;
 }
 
 uint64_t proc_connection_silence(const char *addresses, unsigned int port)

@@ -142,7 +142,7 @@ static int run_start(struct run *run, const struct proc_helper *helper, int inpu
 		run->child.pid = 0;
 		return -1;
 	}
-	run->child.argv = NULL;
+	run->child.argv = nullptr;
 	run->pidfd = kernel_pidfd_open(run->child.pid);
 	return 0;
 }
@@ -203,7 +203,7 @@ static void run_watch(struct run *run)
 	struct proc proc;
 	uint64_t now = clock_now_ms();
 
-	if (*run->given_up.sentence || now - run->watched_ms < watch_every_ms(run) || proc_of_pid(run->child.pid, &proc, NULL) < 0)
+	if (*run->given_up.sentence || now - run->watched_ms < watch_every_ms(run) || proc_of_pid(run->child.pid, &proc, nullptr) < 0)
 		return;
 	run->watched_ms = now;
 	if (run->helper->watch(run->helper->data, &proc, &run->given_up))
@@ -232,7 +232,7 @@ static int runs_tend(struct run *runs, size_t count, uint64_t left_ms)
 		}
 		if (runs[i].ended || !runs[i].remote_port)
 			continue;
-		if (proc_of_pid(runs[i].child.pid, &proc, NULL) == 0 && proc_watch_connections(&proc, runs[i].remote_port) > 0)
+		if (proc_of_pid(runs[i].child.pid, &proc, nullptr) == 0 && proc_watch_connections(&proc, runs[i].remote_port) > 0)
 			runs[i].remote_port = 0;
 		if (runs[i].remote_port)
 			rest_ms = CONNECTS_MS;
@@ -324,7 +324,7 @@ static const char *next_line(const char *text)
 /* A program that has failed tells how it ends after it has told why. NULL: there is no line that says anything. */
 static char *last_line(const char *text)
 {
-	const char *last = NULL, *note = NULL;
+	const char *last = nullptr, *note = nullptr;
 
 	for (; *text; text = next_line(text)) {
 		size_t length = strcspn(text, "\n");
@@ -333,7 +333,7 @@ static char *last_line(const char *text)
 			*(memmem(text, length, "[Note]", strlen("[Note]")) ? &note : &last) = text;
 	}
 	last = last ? last : note;
-	return last ? line_of(last) : NULL;
+	return last ? line_of(last) : nullptr;
 }
 
 /* What a server says without when, in which part and by which program: crm_mon has room for 128 bytes.
@@ -353,7 +353,7 @@ static char *unmarked_cause(const char *line)
 {
 	const char *colon = strstr(line, "mysqld: ");
 
-	return colon && !memchr(line, ' ', (size_t)(colon - line)) ? str_dup(colon + strlen("mysqld: ")) : NULL;
+	return colon && !memchr(line, ' ', (size_t)(colon - line)) ? str_dup(colon + strlen("mysqld: ")) : nullptr;
 }
 
 /* Tells whether a server starts in spite of that error: without our plugin, without those that MySQL 9 has dropped, and on a copy without
@@ -362,7 +362,7 @@ static bool error_is_harmless(const char *line)
 {
 	static const char *const signs[] = {"systole_kill", "systole_mysql", "semisync_master.so", "semisync_slave.so",
 					    "[MY-010544]",  "[MY-011059]",   "[MY-010426]",	   "[MY-010529]"};
-	for (size_t i = 0; i < ARRAY_LENGTH(signs); i++)
+	for (size_t i = 0; i < countof(signs); i++)
 		if (strstr(line, signs[i]))
 			return true;
 	return false;
@@ -389,7 +389,7 @@ static char *first_error(const char *text)
 		/* What to do about it follows. */
 		return str_ndup(message, length && message[length - 1] == '.' ? length - 1 : length);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the error of the server that a client such as mysql has printed, without values, or NULL. Its last line may be the end of one. */
@@ -403,7 +403,7 @@ static char *client_error(const char *text)
 			return server_error_without_values(line);
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 static int fail_status(const struct run *run, struct error *err)
@@ -490,7 +490,7 @@ static bool run_lost_receiver(const struct run *run)
 int proc_help_pipeline(const struct proc_helper *helpers, size_t count, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_(runs_clear) struct run runs[PROC_PIPELINE_MAX];
-	const struct run *last = &runs[count - 1], *cause = NULL;
+	const struct run *last = &runs[count - 1], *cause = nullptr;
 	uint64_t started_ms = clock_now_ms();
 
 	for (size_t i = 0; i < PROC_PIPELINE_MAX; i++)
@@ -523,7 +523,7 @@ static char *log_end(const char *path)
 	ssize_t n;
 
 	if (fd < 0 || fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || st.st_nlink != 1)
-		return NULL;
+		return nullptr;
 	text = mem_alloc(room + 1);
 	n = pread(fd, text, room, (uintmax_t)st.st_size > room ? st.st_size - (off_t)room : 0);
 	for (ssize_t i = 0; i < n; i++)
@@ -537,7 +537,7 @@ static const char *last_begin(const char *text)
 {
 	const char *since = text;
 
-	for (const char *at = text; (at = strstr(at, " as process ")) != NULL; at++)
+	for (const char *at = text; (at = strstr(at, " as process ")) != nullptr; at++)
 		since = at;
 	return since;
 }
@@ -573,14 +573,14 @@ char *log_text_cause(const char *text)
 {
 	_cleanup_free_ char *entries = entries_of(text), *cause = text_cause(entries);
 
-	return cause ? server_error_without_values(cause) : NULL;
+	return cause ? server_error_without_values(cause) : nullptr;
 }
 
 char *log_cause(const char *path)
 {
 	_cleanup_free_ char *text = log_end(path);
 
-	return text ? log_text_cause(text) : NULL;
+	return text ? log_text_cause(text) : nullptr;
 }
 
 bool log_says(const char *path, const char *word)

@@ -33,7 +33,8 @@ static bool remount(const char *path, unsigned long read_only)
 	struct statvfs now;
 	if (statvfs(path, &now))
 		return false;
-	return mount(NULL, path, NULL, MS_BIND | MS_REMOUNT | read_only | (now.f_flag & (MS_NOSUID | MS_NODEV | MS_NOEXEC)), NULL) == 0;
+	return mount(nullptr, path, nullptr, MS_BIND | MS_REMOUNT | read_only | (now.f_flag & (MS_NOSUID | MS_NODEV | MS_NOEXEC)),
+		     nullptr) == 0;
 }
 
 /* Decodes a path of /proc/self/mounts in place. The kernel writes a blank as \040. */
@@ -67,7 +68,7 @@ static bool listed_mounts_protect(void)
 		}
 		line[length] = '\0';
 		length = 0;
-		char *path = strchr(line, ' '), *type = path ? strchr(++path, ' ') : NULL;
+		char *path = strchr(line, ' '), *type = path ? strchr(++path, ' ') : nullptr;
 		if (!type) {
 			errno = ENAMETOOLONG;
 			return false;
@@ -93,7 +94,7 @@ static bool mounts_protect(void)
 /* Leaves the machine's namespaces. The mounts are private, so a disk that is mounted later does not appear writable. */
 static bool namespaces_make(bool network)
 {
-	return unshare(CLONE_NEWNS | (network ? 0 : CLONE_NEWNET)) == 0 && mount(NULL, "/", NULL, MS_PRIVATE | MS_REC, NULL) == 0;
+	return unshare(CLONE_NEWNS | (network ? 0 : CLONE_NEWNET)) == 0 && mount(nullptr, "/", nullptr, MS_PRIVATE | MS_REC, nullptr) == 0;
 }
 
 bool isolation_is_permitted(void)
@@ -114,12 +115,12 @@ bool isolation_enter(const struct isolation *isolation)
 		return false;
 	for (size_t i = 0; i < ISOLATION_PATHS; i++) {
 		const char *dir = isolation->writable[i];
-		if (dir && (mount(dir, dir, NULL, MS_BIND, NULL) || !remount(dir, 0)))
+		if (dir && (mount(dir, dir, nullptr, MS_BIND, nullptr) || !remount(dir, 0)))
 			return false;
 	}
 	for (size_t i = 0; i < ISOLATION_PATHS; i++) {
 		const struct substitute *file = &isolation->substitutes[i];
-		if (file->path && mount(file->by, file->path, NULL, MS_BIND, NULL) && errno != ENOENT)
+		if (file->path && mount(file->by, file->path, nullptr, MS_BIND, nullptr) && errno != ENOENT)
 			return false;
 	}
 	return true;
@@ -145,7 +146,7 @@ static bool descriptors_void(void)
 
 static int child_run(const struct unprivileged_call *call, void *answer)
 {
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) || !descriptors_void() || kernel_become_guest(call->uid, call->gid, NULL))
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) || !descriptors_void() || kernel_become_guest(call->uid, call->gid, nullptr))
 		return 1;
 	call->work(call->data, answer);
 	return 0;
@@ -164,7 +165,7 @@ static int child_await(pid_t pid, uid_t uid, struct error *err)
 
 int proc_call_unprivileged(const struct unprivileged_call *call, void *ret_answer, struct error *err)
 {
-	void *answer = mmap(NULL, call->answer_size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	void *answer = mmap(nullptr, call->answer_size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (answer == MAP_FAILED)
 		return error_set(err, OCF_ERR_GENERIC, "no memory for a child's answer: %s", strerror(errno));
 	signal(SIGCHLD, SIG_DFL); /* where it is ignored, a child's status is lost */

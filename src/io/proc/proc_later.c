@@ -15,7 +15,7 @@ int proc_later(void (*work)(void *data), void *data, struct error *err)
 
 bool proc_later_runs(pid_t *child)
 {
-	if (*child > 0 && waitpid(*child, NULL, WNOHANG) != 0)
+	if (*child > 0 && waitpid(*child, nullptr, WNOHANG) != 0)
 		*child = 0;
 	return *child > 0;
 }

@@ -67,17 +67,15 @@ static bool is_one_of(const char *link, const unsigned long *inodes, size_t coun
 }
 
 /* A connection attempt that is shut down ends at once, as if it had been refused. */
-static bool socket_end(int fd, void *unused)
+static bool socket_end(int fd, void *)
 {
-	(void)unused;
 	return shutdown(fd, SHUT_RDWR) == 0;
 }
 
 /* Without this one that waits for a machine that is gone, or for an address that has moved, hears nothing for two hours. */
-static bool socket_watch(int fd, void *unused)
+static bool socket_watch(int fd, void *)
 {
 	const int on = 1, idle_s = 10, again_s = 5, times = 3;
-	(void)unused;
 	return setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s)) == 0 &&
 	       setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &again_s, sizeof(again_s)) == 0 &&
 	       setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &times, sizeof(times)) == 0 &&
@@ -102,14 +100,14 @@ static unsigned int each_socket(const struct proc *proc, int pidfd, const unsign
 	unsigned int done = 0;
 	_cleanup_free_ char *path = str_printf("/proc/%d/fd", (int)proc->pid);
 	DIR *dir = opendir(path);
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
+	for (struct dirent *entry = dir ? readdir(dir) : nullptr; entry; entry = readdir(dir)) {
 		char link[64];
 		ssize_t n = readlinkat(dirfd(dir), entry->d_name, link, sizeof(link) - 1);
 		if (n <= 0)
 			continue;
 		link[n] = '\0';
 		bool wanted = is_one_of(link, inodes, count);
-		int copy = wanted && what ? kernel_pidfd_getfd(pidfd, (int)strtol(entry->d_name, NULL, 10)) : -1;
+		int copy = wanted && what ? kernel_pidfd_getfd(pidfd, (int)strtol(entry->d_name, nullptr, 10)) : -1;
 		done += wanted && !what;
 		if (copy >= 0) {
 			done += what(copy, with);
@@ -157,12 +155,12 @@ uint64_t proc_sent(const struct proc *proc, unsigned int port)
 
 unsigned int proc_end_connects(const struct proc *proc, unsigned int port)
 {
-	return each_connection(proc, port, STATE_CONNECTING, socket_end, NULL);
+	return each_connection(proc, port, STATE_CONNECTING, socket_end, nullptr);
 }
 
 unsigned int proc_watch_connections(const struct proc *proc, unsigned int port)
 {
-	return each_connection(proc, port, STATE_CONNECTED, socket_watch, NULL);
+	return each_connection(proc, port, STATE_CONNECTED, socket_watch, nullptr);
 }
 
 static bool socket_reset_on_close(int fd, void *with)
@@ -184,7 +182,7 @@ void proc_reset_on_close(const struct proc *proc, unsigned int port)
 {
 	_cleanup_close_ int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd >= 0 && proc_state(proc) != PROC_DEAD)
-		(void)each_socket(proc, pidfd, NULL, 0, socket_reset_on_close, &port);
+		(void)each_socket(proc, pidfd, nullptr, 0, socket_reset_on_close, &port);
 }
 
 int proc_filter_owner(const struct proc *proc, int *ret_fd, struct error *err)
@@ -209,7 +207,7 @@ unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, 
 	unsigned int done = 0;
 	int filter = filter_load(addresses, until_ms), pidfd = filter >= 0 ? kernel_pidfd_open(proc->pid) : -1;
 	if (pidfd >= 0 && proc_state(proc) == PROC_ALIVE)
-		done = each_socket(proc, pidfd, NULL, 0, socket_filter, &filter);
+		done = each_socket(proc, pidfd, nullptr, 0, socket_filter, &filter);
 	if (pidfd >= 0)
 		close(pidfd);
 	if (filter >= 0)
@@ -219,7 +217,7 @@ unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, 
 
 unsigned int proc_sockets(const struct proc *proc)
 {
-	return each_socket(proc, -1, NULL, 0, NULL, NULL);
+	return each_socket(proc, -1, nullptr, 0, nullptr, nullptr);
 }
 
 /* A login with TLS and a few statements. */
@@ -268,7 +266,7 @@ bool proc_has_newcomers(const struct proc *proc, const char *addresses, uint64_t
 	int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd < 0)
 		return false;
-	bool has = proc_state(proc) == PROC_ALIVE && each_socket(proc, pidfd, NULL, 0, socket_has_newcomer, &wanted) > 0;
+	bool has = proc_state(proc) == PROC_ALIVE && each_socket(proc, pidfd, nullptr, 0, socket_has_newcomer, &wanted) > 0;
 	close(pidfd);
 	return has;
 }
@@ -286,9 +284,9 @@ static bool socket_end_if_silent(int fd, void *with)
 	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}))
 		return false;
 	if (info.tcpi_state == STATE_CONNECTING)
-		return info.tcpi_retransmits > 0 && socket_end(fd, NULL);
+		return info.tcpi_retransmits > 0 && socket_end(fd, nullptr);
 	return info.tcpi_last_data_recv >= silence->limit_ms && getpeername(fd, &other.any, &(socklen_t){sizeof(other)}) == 0 &&
-	       endpoint_is_listed(&other, silence->addresses) && socket_end(fd, NULL);
+	       endpoint_is_listed(&other, silence->addresses) && socket_end(fd, nullptr);
 }
 
 void proc_end_silent_connections(const struct proc *proc, const char *addresses, unsigned int port, uint64_t limit_ms)
@@ -314,7 +312,7 @@ static bool socket_refuse_requests(int fd)
 	};
 	struct sock_filter code[] = {BPF_STMT(BPF_LD | BPF_B | BPF_ABS, FLAGS_AT), BPF_JUMP(BPF_JMP | BPF_JSET, PUSH, 0, 1),
 				     BPF_STMT(BPF_RET, 0), BPF_STMT(BPF_RET, UINT32_MAX)};
-	const struct sock_fprog filter = {.len = ARRAY_LENGTH(code), .filter = code};
+	const struct sock_fprog filter = {.len = countof(code), .filter = code};
 	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) == 0;
 }
 
@@ -341,7 +339,7 @@ static bool socket_close_client(int fd, void *with)
 	case CLOSE_NOW:
 		break;
 	}
-	return socket_end(fd, NULL);
+	return socket_end(fd, nullptr);
 }
 
 unsigned int proc_close_clients(const struct proc *proc, const char *addresses, unsigned int port, client_decide *decide, void *data)
@@ -350,23 +348,22 @@ unsigned int proc_close_clients(const struct proc *proc, const char *addresses, 
 	int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd < 0)
 		return 0;
-	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_close_client, &closer) : 0;
+	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, nullptr, 0, socket_close_client, &closer) : 0;
 	close(pidfd);
 	return count;
 }
 
-static bool socket_close_local_client(int fd, void *unused)
+static bool socket_close_local_client(int fd, void *)
 {
 	struct sockaddr_un own = {0}, other;
 	socklen_t length = sizeof(own);
 	struct ucred client = {0};
-	(void)unused;
 	/* A connection that the server has made itself has no name, and the socket that listens has no peer. */
 	if (getsockname(fd, (struct sockaddr *)&own, &length) || own.sun_family != AF_UNIX || length <= sizeof(own.sun_family) ||
 	    getpeername(fd, (struct sockaddr *)&other, &(socklen_t){sizeof(other)}))
 		return false;
 	(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &client, &(socklen_t){sizeof(client)});
-	return !proc_runs_our_program(client.pid) && socket_end(fd, NULL);
+	return !proc_runs_our_program(client.pid) && socket_end(fd, nullptr);
 }
 
 unsigned int proc_close_local_clients(const struct proc *proc)
@@ -374,7 +371,7 @@ unsigned int proc_close_local_clients(const struct proc *proc)
 	int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd < 0)
 		return 0;
-	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_close_local_client, NULL) : 0;
+	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, nullptr, 0, socket_close_local_client, nullptr) : 0;
 	close(pidfd);
 	return count;
 }

@@ -57,7 +57,7 @@ static char *tail_words(struct tail *tail)
 	while (end && (unsigned char)tail->text[end - 1] <= ' ')
 		end--;
 	size_t begin = end > WORDS_MAX ? end - WORDS_MAX : 0;
-	const char *line = begin ? memchr(tail->text + begin, '\n', end - begin) : NULL;
+	const char *line = begin ? memchr(tail->text + begin, '\n', end - begin) : nullptr;
 	bool blank = false;
 	for (const char *at = line ? line : tail->text + begin; at < tail->text + end; at++) {
 		if ((unsigned char)*at > ' ')
@@ -70,7 +70,7 @@ static char *tail_words(struct tail *tail)
 static bool has_tag(uint64_t pid, const char *tag)
 {
 	_cleanup_free_ char *path = str_printf("/proc/%llu/environ", (unsigned long long)pid),
-			    *space = str_printf("/proc/%llu/ns/pid", (unsigned long long)pid), *variable = NULL;
+			    *space = str_printf("/proc/%llu/ns/pid", (unsigned long long)pid), *variable = nullptr;
 	FILE *file = fopen(path, "re");
 	bool found = false;
 	for (size_t room = 0; file && !found && getdelim(&variable, &room, '\0', file) > 0;)
@@ -108,7 +108,7 @@ static int program_start(const struct user_program *program, struct child *child
 {
 	/* Providers' tools are in /usr/local/bin or /snap/bin, and read their settings from root's home. */
 	const char *const environment[] = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin", "LANG=C.UTF-8",
-					   "HOME=/root", program->tag, NULL};
+					   "HOME=/root", program->tag, nullptr};
 	_cleanup_close_ int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	int ends[2];
 	if (null < 0 || pipe2(ends, O_CLOEXEC))
@@ -122,9 +122,9 @@ static int program_start(const struct user_program *program, struct child *child
 	child->fds[0] = null;
 	child->fds[1] = child->fds[2] = writer;
 	_cleanup_(names_clear) struct names variables = {0};
-	(void)child_add_site(child, &variables, NULL); /* clients wait for this call; the rehearsal reports a bad file */
+	(void)child_add_site(child, &variables, nullptr); /* clients wait for this call; the rehearsal reports a bad file */
 	int rc = child_start(child, err);
-	child->environment = NULL;
+	child->environment = nullptr;
 	if (rc || child_confirm(child, clock_now_ms() + program->limit_ms, err))
 		return -1;
 	fcntl(reader, F_SETFL, O_NONBLOCK);
@@ -203,7 +203,7 @@ static void output_wipe(char **text)
 int program_run(const struct program *program, struct error *err)
 {
 	_cleanup_(words_clear) struct words words = {0};
-	_cleanup_(output_wipe) char *output = NULL, *errors = NULL;
+	_cleanup_(output_wipe) char *output = nullptr, *errors = nullptr;
 	words_add(&words, "/usr/bin/env HOME=/root"); /* crmsh makes directories there */
 	for (const char *const *word = program->argv; word && *word; word++)
 		words_add_one(&words, *word);

@@ -45,7 +45,7 @@ static void connection_serve(int client, const char *server, uid_t uid, int end)
 
 	if (!peer_is(client, uid) || !address_of(server, &address) || connect(fd, &address, sizeof(address)) < 0 || !peer_is(fd, uid))
 		return;
-	while (poll(ready, ARRAY_LENGTH(ready), -1) > 0 && !ready[2].revents)
+	while (poll(ready, countof(ready), -1) > 0 && !ready[2].revents)
 		if ((ready[0].revents && !pass_on(client, fd)) || (ready[1].revents && !pass_on(fd, client)))
 			return;
 }
@@ -57,8 +57,8 @@ static void relay_serve(int listener, int end, const char *server, uid_t uid)
 
 	(void)kernel_close_range(2, INT_MAX);
 	signal(SIGCHLD, SIG_IGN);
-	while (poll(ready, ARRAY_LENGTH(ready), -1) > 0 && !ready[1].revents) {
-		_cleanup_close_ int client = accept(ready[0].fd, NULL, NULL);
+	while (poll(ready, countof(ready), -1) > 0 && !ready[1].revents) {
+		_cleanup_close_ int client = accept(ready[0].fd, nullptr, nullptr);
 
 		if (client >= 0 && fork() == 0) {
 			connection_serve(client, server, uid, ready[1].fd);

@@ -86,7 +86,7 @@ int proc_launch(const struct proc_server *server, struct proc *ret, struct error
 		log_warning("the server stays in Pacemaker's unit: %s", why.sentence);
 	child_release(&child);
 	if (child_confirm(&child, clock_now_ms() + EXEC_WAIT_MS, err) < 0) {
-		file_remove(server->marker, NULL);
+		(void)file_remove(server->marker, nullptr);
 		return -1;
 	}
 	*ret = started;
@@ -98,11 +98,11 @@ static void remove_own_marker(const char *marker)
 {
 	struct proc named;
 
-	if (proc_marker_read(marker, &named, NULL) == 0 && named.pid == getpid())
-		file_remove(marker, NULL);
+	if (proc_marker_read(marker, &named, nullptr) == 0 && named.pid == getpid())
+		(void)file_remove(marker, nullptr);
 }
 
-__attribute__((noreturn)) static void run_worker(int gate, int null, int log, const char *marker, int (*work)(void *data), void *data)
+[[noreturn]] static void run_worker(int gate, int null, int log, const char *marker, int (*work)(void *data), void *data)
 {
 	int result;
 
@@ -114,7 +114,7 @@ __attribute__((noreturn)) static void run_worker(int gate, int null, int log, co
 	if (setsid() < 0 || dup2(null, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0)
 		_exit(127);
 	result = work(data);
-	fflush(NULL);
+	fflush(nullptr);
 	remove_own_marker(marker);
 	/* Not exit(): what our parent registered for its own end is not ours to run. */
 	_exit(result == 0 ? 0 : 1);
@@ -134,7 +134,7 @@ int proc_detach(const char *marker, const char *log_path, int (*work)(void *data
 	if (pipe2(gate, O_CLOEXEC) < 0)
 		return error_set(err, OCF_ERR_GENERIC, "cannot start a worker: no pipe: %s", strerror(errno));
 	opener = gate[1];
-	fflush(NULL);
+	fflush(nullptr);
 	pid = fork();
 	if (pid == 0) {
 		close(gate[1]);

@@ -24,15 +24,15 @@ bool unit_systemd_runs(void)
 
 static bool is_in(const char *unit, const char *pid)
 {
-	_cleanup_free_ char *path = str_printf("/proc/%s/cgroup", pid), *groups = NULL;
+	_cleanup_free_ char *path = str_printf("/proc/%s/cgroup", pid), *groups = nullptr;
 
-	return file_read(path, 1 << 16, &groups, NULL) == 0 && groups && strstr(groups, unit);
+	return file_read(path, 1 << 16, &groups, nullptr) == 0 && groups && strstr(groups, unit);
 }
 
 /* A shutdown stops units in the reverse order: Pacemaker demotes and stops the server before systemd would signal it, and before its disks go. */
 int unit_scope_make(const char *name, pid_t pid, struct error *err)
 {
-	_cleanup_free_ char *number = str_printf("%ld", (long)pid), *unit = str_printf("%s-%s.scope", name, number), *said = NULL;
+	_cleanup_free_ char *number = str_printf("%ld", (long)pid), *unit = str_printf("%s-%s.scope", name, number), *said = nullptr;
 	/* clang-format off */
 	const char *const argv[] = {
 	    "/usr/bin/busctl", "call", "org.freedesktop.systemd1", "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager",
@@ -44,12 +44,12 @@ int unit_scope_make(const char *name, pid_t pid, struct error *err)
 	    "TasksMax", "t", "18446744073709551615",
 	    "TimeoutStopUSec", "t", "900000000",
 	    "CollectMode", "s", "inactive-or-failed",
-	    "0", NULL};
+	    "0", nullptr};
 	/* clang-format on */
 	uint64_t deadline_ms = clock_now_ms() + SCOPE_MS;
 	int status = 0;
 
-	if (proc_help(&(struct proc_helper){.argv = (char *const *)argv, .input = -1}, deadline_ms, &status, NULL, &said, err))
+	if (proc_help(&(struct proc_helper){.argv = (char *const *)argv, .input = -1}, deadline_ms, &status, nullptr, &said, err))
 		return -1;
 	if (status)
 		return error_set(err, OCF_ERR_GENERIC, "systemd refuses %s: %s", unit, said);
@@ -61,7 +61,8 @@ int unit_scope_make(const char *name, pid_t pid, struct error *err)
 
 static bool make_read_only(const char *dir)
 {
-	return mount(dir, dir, NULL, MS_BIND | MS_REC, NULL) == 0 && mount(NULL, dir, NULL, MS_BIND | MS_REMOUNT | MS_RDONLY, NULL) == 0;
+	return mount(dir, dir, nullptr, MS_BIND | MS_REC, nullptr) == 0 &&
+	       mount(nullptr, dir, nullptr, MS_BIND | MS_REMOUNT | MS_RDONLY, nullptr) == 0;
 }
 
 /* As a slave of systemd's mounts the server sees disks come and go, and nobody else sees these. */
@@ -69,7 +70,7 @@ bool unit_protect(const char *const *read_only, const char *const *hidden)
 {
 	bool whole = true;
 
-	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_SLAVE | MS_REC, NULL) < 0)
+	if (unshare(CLONE_NEWNS) < 0 || mount(nullptr, "/", nullptr, MS_SLAVE | MS_REC, nullptr) < 0)
 		return false;
 	for (; *read_only; read_only++)
 		whole = (make_read_only(*read_only) || errno == ENOENT) && whole;

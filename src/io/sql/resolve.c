@@ -38,10 +38,10 @@ static void *ask(void *data)
 	struct question *question = data;
 	struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
 
-	question->status = getaddrinfo(question->host, NULL, &hints, &question->answer);
+	question->status = getaddrinfo(question->host, nullptr, &hints, &question->answer);
 	eventfd_write(question->answered, 1);
 	question_drop(question);
-	return NULL;
+	return nullptr;
 }
 
 static bool ask_in_thread(struct question *question)
@@ -67,7 +67,7 @@ static int take_answer(const struct question *question, struct resolved ret[RESO
 		return error_set(err, OCF_ERR_GENERIC, "the host name %s cannot be resolved: %s", question->host,
 				 gai_strerror(question->status));
 	for (struct addrinfo *a = question->answer; a && count < RESOLVE_ADDRESSES_MAX; a = a->ai_next)
-		if (getnameinfo(a->ai_addr, a->ai_addrlen, ret[count].text, sizeof(ret[count].text), NULL, 0, NI_NUMERICHOST) == 0)
+		if (getnameinfo(a->ai_addr, a->ai_addrlen, ret[count].text, sizeof(ret[count].text), nullptr, 0, NI_NUMERICHOST) == 0)
 			count++;
 	if (count == 0)
 		return error_set(err, OCF_ERR_GENERIC, "the host name %s has no address", question->host);

@@ -1,6 +1,5 @@
 /* resolve.h - a host's name becomes numeric addresses before a deadline. It never connects. */
-#ifndef SYSTOLE_IO_RESOLVE_H
-#define SYSTOLE_IO_RESOLVE_H
+#pragma once
 
 #include <stdint.h>
 
@@ -13,6 +12,4 @@ struct resolved {
 };
 
 /* The number of addresses, at least 1, or -1. An address is its own answer and costs nothing. */
-int resolve_host(const char *host, uint64_t deadline_ms, struct resolved ret[RESOLVE_ADDRESSES_MAX], struct error *err);
-
-#endif
+[[nodiscard]] int resolve_host(const char *host, uint64_t deadline_ms, struct resolved ret[RESOLVE_ADDRESSES_MAX], struct error *err);

@@ -69,7 +69,7 @@ static struct sql *prepare(const struct sql_target *target)
 	/* libmysqlclient reads it when it is first used, and then sends passwords in clear to any server that asks. */
 	if (getenv(CLEARTEXT_VARIABLE))
 		unsetenv(CLEARTEXT_VARIABLE);
-	sql->mysql = mysql_init(NULL);
+	sql->mysql = mysql_init(nullptr);
 	if (!sql->mysql)
 		abort();
 	mysql_options(sql->mysql, MYSQL_OPT_PROTOCOL, &protocol);
@@ -82,7 +82,7 @@ static struct sql *prepare(const struct sql_target *target)
 		mysql_options(sql->mysql, MYSQL_OPT_SSL_CERT, target->client);
 		mysql_options(sql->mysql, MYSQL_OPT_SSL_KEY, target->client);
 	}
-	set_driver_options(sql->mysql, !target->socket && target->tls_required, target->ca != NULL);
+	set_driver_options(sql->mysql, !target->socket && target->tls_required, target->ca != nullptr);
 	logins_restrict(sql->mysql, target->refuses_sha2);
 	return sql;
 }
@@ -130,7 +130,7 @@ static enum sql_outcome client_open(const struct sql_target *target, uint64_t de
 	/* TLS writes without MSG_NOSIGNAL. */
 	signal(SIGPIPE, SIG_IGN);
 	if (target->socket)
-		return open_one(target, NULL, &budget, ret, err);
+		return open_one(target, nullptr, &budget, ret, err);
 	count = resolve_host(target->host, deadline_ms, addresses, err);
 	/* The library compares the certificate with the name that it connects to, so it resolves that once more. */
 	if (count > 0 && target->ca)
@@ -167,7 +167,7 @@ static enum sql_outcome read_rows(struct sql *sql, MYSQL_RES *result, const stru
 {
 	struct sql_rows *rows = reader->rows;
 	size_t size = 0;
-	MYSQL_ROW row = NULL;
+	MYSQL_ROW row = nullptr;
 
 	if (rows)
 		copy_names(rows, result);

@@ -1,8 +1,6 @@
 /* sql_driver.h - the calls in which the two client libraries differ. The header <mysql.h> that is found decides which file has them. */
-#ifndef SYSTOLE_IO_SQL_DRIVER_H
-#define SYSTOLE_IO_SQL_DRIVER_H
+#pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <mysql.h>
@@ -44,5 +42,3 @@ int socket_of(MYSQL *mysql);
 /* Allows only logins that do not send the password in clear. */
 void logins_restrict(MYSQL *mysql, bool refuses_sha2);
 void set_driver_options(MYSQL *mysql, bool tls, bool verify);
-
-#endif

@@ -10,17 +10,16 @@
 #ifdef MARIADB_BASE_VERSION
 
 /* The call that is under way. The library passes no data of ours to tls_wait(). */
-static _Thread_local struct call {
+static thread_local struct call {
 	uint64_t deadline_ms;
 	bool late;
 } call;
 
 /* Waits for the socket where the library's TLS code does not return to us. Returns 0 at the deadline of the current call. */
-static int tls_wait(my_socket fd, my_bool reads, int library_timeout)
+static int tls_wait(my_socket fd, my_bool reads, int)
 {
 	struct pollfd poll_fd = {.fd = fd, .events = reads ? POLLIN : POLLOUT};
 
-	(void)library_timeout;
 	for (uint64_t left = clock_left_ms(call.deadline_ms); left; left = clock_left_ms(call.deadline_ms))
 		if (poll(&poll_fd, 1, left > 3600000 ? 3600000 : (int)left) > 0)
 			return 1;
@@ -69,10 +68,10 @@ static int await(MYSQL *mysql, int wanted, const struct budget *budget, bool *la
 
 bool drive_connect(MYSQL *mysql, const struct sql_target *to, const char *host, bool *ret_connected, const struct budget *budget)
 {
-	MYSQL *connected = NULL;
+	MYSQL *connected = nullptr;
 	call = (struct call){.deadline_ms = budget->deadline_ms};
 	int wanted =
-	    mysql_real_connect_start(&connected, mysql, host, to->user, to->password ? to->password : "", NULL, to->port, to->socket, 0);
+	    mysql_real_connect_start(&connected, mysql, host, to->user, to->password ? to->password : "", nullptr, to->port, to->socket, 0);
 
 	while (wanted) {
 		socket_timeouts_set(mysql);

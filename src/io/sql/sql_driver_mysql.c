@@ -40,8 +40,8 @@ bool drive_connect(MYSQL *mysql, const struct sql_target *to, const char *host, 
 	unsigned int turn = 0;
 
 	for (;;) {
-		status =
-		    mysql_real_connect_nonblocking(mysql, host, to->user, to->password ? to->password : "", NULL, to->port, to->socket, 0);
+		status = mysql_real_connect_nonblocking(mysql, host, to->user, to->password ? to->password : "", nullptr, to->port,
+							to->socket, 0);
 		if (status != NET_ASYNC_NOT_READY)
 			break;
 		if (!await(mysql, budget, &turn))
@@ -65,13 +65,12 @@ bool drive_query(MYSQL *mysql, const char *statement, bool *ret_accepted, const 
 
 /* This library has no call that only reads an answer without blocking. So the query is begun here, which sends what the socket takes, and
  * drive_receive() goes on with it. */
-bool drive_send(struct sql *sql, const char *statement, bool *ret_sent, const struct budget *budget)
+bool drive_send(struct sql *sql, const char *statement, bool *ret_sent, const struct budget *)
 {
-	(void)budget;
 	str_set(&sql->under_way, statement);
 	enum net_async_status status = mysql_real_query_nonblocking(sql->mysql, sql->under_way, strlen(statement));
 	if (status != NET_ASYNC_NOT_READY)
-		str_set(&sql->under_way, NULL);
+		str_set(&sql->under_way, nullptr);
 	sql->accepted = status == NET_ASYNC_COMPLETE;
 	*ret_sent = true;
 	return true;
@@ -81,7 +80,7 @@ bool drive_receive(struct sql *sql, bool *ret_accepted, const struct budget *bud
 {
 	if (sql->under_way && !drive_query(sql->mysql, sql->under_way, &sql->accepted, budget))
 		return false;
-	str_set(&sql->under_way, NULL);
+	str_set(&sql->under_way, nullptr);
 	*ret_accepted = sql->accepted;
 	return true;
 }

@@ -1,4 +1,3 @@
-#include <stdbool.h>
 #include <stddef.h>
 #include <unistd.h>
 
@@ -8,15 +7,15 @@
 
 /* One for each client library. A machine may have one of the two, and a build may have made one only. Each knows its own server's ways to log in best:
  * MySQL's no longer has the one that is MariaDB's default. The copy that a package brings is last, because the system's updates do not reach it. */
-static const char *const beside_mysql[] = {"sql-mysql", "sql-mariadb", "sql-bundled", NULL};
-static const char *const beside_mariadb[] = {"sql-mariadb", "sql-mysql", "sql-bundled", NULL};
+static const char *const beside_mysql[] = {"sql-mysql", "sql-mariadb", "sql-bundled", nullptr};
+static const char *const beside_mariadb[] = {"sql-mariadb", "sql-mysql", "sql-bundled", nullptr};
 #define MARIADB "/usr/sbin/mariadbd"
 
 /* ret_there: there is one, whatever is wrong with it. */
 static const struct sql_module *any_load(bool *ret_there, struct error *err)
 {
 	static const struct module_head wanted = {SQL_MODULE_VERSION, sizeof(struct sql_module)};
-	const struct sql_module *module = NULL;
+	const struct sql_module *module = nullptr;
 	const char *const *modules = access(MARIADB, F_OK) == 0 ? beside_mariadb : beside_mysql;
 
 	for (size_t i = 0; modules[i] && !module; i++) {

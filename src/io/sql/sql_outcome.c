@@ -17,7 +17,7 @@ static int system_error_of(const char *message)
 {
 	const char *paren = strrchr(message, '(');
 
-	return paren ? (int)strtol(paren + 1, NULL, 10) : 0;
+	return paren ? (int)strtol(paren + 1, nullptr, 10) : 0;
 }
 
 enum sql_outcome sql_outcome_of_connect(unsigned int number, const char *message)

@@ -1,8 +1,5 @@
 /* sql_outcome.h - what the numbers of the server and of its client libraries mean. Pure. */
-#ifndef SYSTOLE_IO_SQL_OUTCOME_H
-#define SYSTOLE_IO_SQL_OUTCOME_H
-
-#include <stdbool.h>
+#pragma once
 
 #include "io/sql.h"
 
@@ -13,5 +10,3 @@ enum sql_outcome sql_outcome_of_statement(unsigned int number);
 /* Returns the message as a sentence may have it: without the values of rows, and without the statement that a syntax error quotes,
  * which may carry a password. The caller frees. */
 char *sql_message_shown(unsigned int number, const char *message);
-
-#endif

@@ -19,7 +19,7 @@ bool sql_rows_add(struct sql_rows *rows, size_t *size, char *const *row, const u
 	if (*size > SQL_ROWS_MAX)
 		return false;
 	for (size_t i = 0; i < rows->columns; i++)
-		values[i] = row[i] ? str_ndup(row[i], lengths[i]) : NULL;
+		values[i] = row[i] ? str_ndup(row[i], lengths[i]) : nullptr;
 	rows->rows++;
 	return true;
 }
@@ -27,11 +27,11 @@ bool sql_rows_add(struct sql_rows *rows, size_t *size, char *const *row, const u
 const char *sql_value(const struct sql_rows *rows, size_t row, const char *column)
 {
 	if (row >= rows->rows)
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < rows->columns; i++)
 		if (strcasecmp(rows->names[i], column) == 0)
 			return rows->values[row * rows->columns + i];
-	return NULL;
+	return nullptr;
 }
 
 void sql_rows_clear(struct sql_rows *rows)

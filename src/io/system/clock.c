@@ -40,7 +40,7 @@ void clock_pause_ms(uint64_t ms)
 {
 	struct timespec end = end_of(CLOCK_MONOTONIC, ms);
 
-	while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &end, NULL) == EINTR)
+	while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &end, nullptr) == EINTR)
 		;
 }
 
@@ -71,7 +71,7 @@ uint64_t clock_left_ms(uint64_t deadline_ms)
 
 uint64_t clock_wall_s(void)
 {
-	return (uint64_t)time(NULL);
+	return (uint64_t)time(nullptr);
 }
 
 uint64_t clock_parse(const char *text)
@@ -84,7 +84,7 @@ uint64_t clock_parse(const char *text)
 
 void clock_stamp(char buf[static 17])
 {
-	time_t now = time(NULL);
+	time_t now = time(nullptr);
 	struct tm utc;
 
 	gmtime_r(&now, &utc);

@@ -57,7 +57,7 @@ int kernel_pidfd_open(pid_t pid)
 
 int kernel_pidfd_signal(int pidfd, int signal)
 {
-	return (int)syscall(SYS_pidfd_send_signal, pidfd, signal, NULL, 0);
+	return (int)syscall(SYS_pidfd_send_signal, pidfd, signal, nullptr, 0);
 }
 
 int kernel_pidfd_getfd(int pidfd, int fd)

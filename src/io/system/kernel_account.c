@@ -25,7 +25,7 @@ static bool root_is_only_a_name(void)
 		return false;
 	const char *at = map;
 	uint64_t *const numbers[] = {&inside, &outside, &count};
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++) {
+	for (size_t i = 0; i < countof(numbers); i++) {
 		at += strspn(at, " ");
 		if (!parse_digits(&at, numbers[i]))
 			return false;
@@ -37,7 +37,7 @@ static bool root_is_only_a_name(void)
 static int groups_take(uid_t uid, gid_t gid)
 {
 	const struct passwd *user = getpwuid(uid);
-	return user ? initgroups(user->pw_name, gid) : setgroups(0, NULL);
+	return user ? initgroups(user->pw_name, gid) : setgroups(0, nullptr);
 }
 
 static int become(uid_t uid, gid_t gid, gid_t own_gid, struct error *err)

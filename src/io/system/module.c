@@ -2,7 +2,6 @@
 
 #include <dlfcn.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/str.h"
@@ -30,17 +29,17 @@ static const void *kept_load(int kept, const char *symbol, const struct module_h
 	_cleanup_free_ char *path = str_printf("/proc/self/fd/%d", kept);
 	void *handle = dlopen(path, RTLD_NOW | RTLD_LOCAL);
 	if (!handle)
-		return NULL;
+		return nullptr;
 	const struct module_head *head = dlsym(handle, symbol);
 	if (head_fits(head, wanted))
 		return head;
 	dlclose(handle);
-	return NULL;
+	return nullptr;
 }
 
 const void *module_load(const char *name, int kept, const char *symbol, const struct module_head *wanted, struct error *err)
 {
-	const void *module = kept >= 0 ? kept_load(kept, symbol, wanted) : NULL;
+	const void *module = kept >= 0 ? kept_load(kept, symbol, wanted) : nullptr;
 	if (module)
 		return module;
 	_cleanup_free_ char *path = module_path(name);
@@ -50,7 +49,7 @@ const void *module_load(const char *name, int kept, const char *symbol, const st
 
 	for (;;) {
 		handle = dlopen(path, RTLD_NOW | RTLD_LOCAL);
-		head = handle ? dlsym(handle, symbol) : NULL;
+		head = handle ? dlsym(handle, symbol) : nullptr;
 		if (!head || head_fits(head, wanted) || clock_left_ms(until_ms) == 0)
 			break;
 		dlclose(handle);
@@ -64,5 +63,5 @@ const void *module_load(const char *name, int kept, const char *symbol, const st
 		error_set(err, OCF_ERR_INSTALLED, "%s is not a %s module: %s", path, name, dlerror());
 	else
 		error_set(err, OCF_ERR_INSTALLED, "%s belongs to another version of the agent: install both from the same package", path);
-	return NULL;
+	return nullptr;
 }

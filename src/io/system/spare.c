@@ -21,7 +21,7 @@ static const struct hierarchy {
 /* Reads up to two numbers from the first line of a file that begins with `label`. Returns how many it has read. */
 static size_t numbers_read(const char *dir, const char *name, const char *label, uint64_t ret_numbers[2])
 {
-	_cleanup_free_ char *path = str_printf("%s/%s", dir, name), *line = NULL;
+	_cleanup_free_ char *path = str_printf("%s/%s", dir, name), *line = nullptr;
 	FILE *file = fopen(path, "re");
 	size_t room = 0, count = 0;
 	bool found = false;
@@ -91,7 +91,7 @@ static void membership_limit(const char *root, char *line, struct spare *spare)
 	if (!group)
 		return;
 	for (const char *controller; (controller = strsep(&controllers, ","));)
-		for (size_t i = 0; i < ARRAY_LENGTH(hierarchies); i++)
+		for (size_t i = 0; i < countof(hierarchies); i++)
 			if (str_equal(controller, hierarchies[i].controller))
 				group_limit(root, &hierarchies[i], group, spare);
 }
@@ -109,7 +109,7 @@ static unsigned int processors_allowed(void)
 
 struct spare spare_measure_below(const char *root)
 {
-	_cleanup_free_ char *path = str_printf("%s/proc/self/cgroup", root), *line = NULL;
+	_cleanup_free_ char *path = str_printf("%s/proc/self/cgroup", root), *line = nullptr;
 	uint64_t available_kib[2] = {0};
 	size_t room = 0;
 

@@ -81,7 +81,7 @@ static void linger(struct context *ctx)
 	ctx->patience_ms = now + 3000;
 	if (ctx->deadline_ms < now + 3500)
 		ctx->deadline_ms = now + 3500;
-	(void)run_loop(ctx, decide_linger, LOOK_PEERS, NULL);
+	(void)run_loop(ctx, decide_linger, LOOK_PEERS, nullptr);
 }
 
 /* A helper that was killed, or late, says nothing of the configuration. */
@@ -108,7 +108,7 @@ static int datadir_check(const struct context *ctx, struct error *err)
 /* Writes the derived passwords into a new node's credentials file. Corosync may get another key, and the accounts keep theirs. */
 static int credentials_complete(const struct context *ctx, struct error *err)
 {
-	_cleanup_(secret_free) char *text = NULL;
+	_cleanup_(secret_free) char *text = nullptr;
 	if (!ctx->config.credentials || file_read_secret(ctx->config.credentials, 65536, &text, err) || !text)
 		return 0; /* it was read a moment ago */
 	_cleanup_(secret_free) char *derived = context_credentials_derived(ctx, text);
@@ -141,7 +141,7 @@ static struct verdict start_server(struct context *ctx)
 	if (verdict.code == OCF_SUCCESS)
 		publish_score(ctx, &facts);
 	if (verdict.code == OCF_SUCCESS && ctx->config.credentials && !credentials_file_of(ctx->env, false))
-		(void)note_set(ctx, NOTE_DEFAULT_CREDENTIALS, "", NULL);
+		(void)note_set(ctx, NOTE_DEFAULT_CREDENTIALS, "", nullptr);
 	/* At a first start no monitor begins before the copies are made: the promotion that waits for them passes this on. */
 	if (verdict.code == OCF_SUCCESS && ctx->shut_out) {
 		struct verdict said = verdict_because(REASON_VARIABLE_CHANGED, OCF_DEGRADED, "%.500s", ctx->contradiction);
@@ -162,7 +162,7 @@ static struct verdict start_server(struct context *ctx)
 
 static struct verdict start(struct context *ctx)
 {
-	publish_problem(ctx, NULL, true); /* a probe may have said that nothing starts */
+	publish_problem(ctx, nullptr, true); /* a probe may have said that nothing starts */
 	struct verdict verdict = start_server(ctx);
 	if (verdict.code != OCF_SUCCESS && parameters_go_back(ctx, verdict.reason)) {
 		struct verdict again = start_server(ctx);
@@ -193,7 +193,7 @@ static struct verdict stop(struct context *ctx)
 	ctx->answer_ms = ctx->answer_ms < 2000 ? ctx->answer_ms : 2000;
 	(void)context_read_credentials(ctx, &ignored);
 	syncer_attend(ctx, server_watch);
-	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, NULL);
+	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, nullptr);
 	if (verdict.code == OCF_SUCCESS) {
 		guard_end(ctx);
 		tracker_end(ctx);
@@ -208,7 +208,7 @@ static struct verdict stop(struct context *ctx)
 		store_remove(ctx->round_file);
 		publish_stopped(ctx);
 		tell_stopped(ctx);
-		publish_hook(ctx, NULL);
+		publish_hook(ctx, nullptr);
 		if (ctx->config.instance.clustered)
 			first_forget(ctx);
 		linger(ctx);
@@ -225,7 +225,7 @@ static struct verdict promote(struct context *ctx)
 	if (context_read_credentials(ctx, &err))
 		return action_failed(&err);
 	/* This failure brings the restart back. Clients have no primary now in any case; later it would cost them another pause. */
-	const char *stale = ctx->config.instance.clustered && context_find_server(ctx, &err) == 0 ? parameter_stale(ctx) : NULL;
+	const char *stale = ctx->config.instance.clustered && context_find_server(ctx, &err) == 0 ? parameter_stale(ctx) : nullptr;
 	if (stale)
 		return verdict_because(REASON_RESTART_NEEDED, OCF_ERR_GENERIC,
 				       "the server had the old value of parameter %s, and is restarted first: nothing to do", stale);
@@ -283,7 +283,7 @@ static void durability_renew(struct context *ctx)
 	ctx->config.instance.interval_ms = 1; /* as a recurring monitor does it */
 	ctx->moment_ms = clock_now_ms();
 	ctx->patience_ms = clock_now_ms() + 1000;
-	struct verdict verdict = run_loop(ctx, decide_monitor, LOOK_SERVER, NULL);
+	struct verdict verdict = run_loop(ctx, decide_monitor, LOOK_SERVER, nullptr);
 	if (verdict.code != OCF_RUNNING_PROMOTED)
 		log_info("reload-agent: %s", verdict.reason);
 }
@@ -330,16 +330,16 @@ static const struct action {
 
 static const struct action *action_find(const char *name)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(actions); i++)
+	for (size_t i = 0; i < countof(actions); i++)
 		if (strcmp(actions[i].name, name) == 0)
 			return &actions[i];
-	return NULL;
+	return nullptr;
 }
 
 void action_usage(void)
 {
 	fputs("usage: mysql {", stdout);
-	for (size_t i = 0; i < ARRAY_LENGTH(actions); i++)
+	for (size_t i = 0; i < countof(actions); i++)
 		printf("%s|", actions[i].name);
 	puts("meta-data|usage}\n\nThe resource agent ocf:systole:mysql: MySQL and MariaDB as a promotable clone.\n"
 	     "Pacemaker runs it; the parameters come in OCF_RESKEY_ variables, see meta-data.");
@@ -373,7 +373,7 @@ static char *trace_path(char *const *env, const struct context *ctx, const char 
 	if (str_empty(trace))
 		trace = env_get(env, "OCF_RESKEY_trace_ra");
 	if (str_empty(trace) || strcmp(trace, "0") == 0)
-		return NULL;
+		return nullptr;
 	/* `pcs resource debug-monitor --full` names /dev/stderr, which is no file to be made. */
 	if (file && *file == '/' && !str_starts(file, "/dev/"))
 		return str_dup(file);
@@ -382,7 +382,7 @@ static char *trace_path(char *const *env, const struct context *ctx, const char 
 							  : str_printf("%s/trace_ra/mysql", *trace == '/' ? trace : "/var/lib/heartbeat");
 	struct error ignored;
 	if (dir_make(dir, 0755, 0, 0, &ignored))
-		return NULL;
+		return nullptr;
 	return str_printf("%s/%s.%s.%s.%d", dir, ctx->config.instance.resource, action, stamp, (int)getpid());
 }
 
@@ -430,7 +430,7 @@ int action_run(const char *name, char *const *env)
 	/* A parameter was changed to what is none. What runs goes on, for Pacemaker would stop the servers of all nodes. */
 	int rc = (action->run == validate_all ? context_open : parameters_open)(&ctx, env, &err);
 	if (rc && action->bare) {
-		log_open("", name, NULL, NULL);
+		log_open("", name, nullptr, nullptr);
 		log_warning("the configuration is not valid: %s", err.sentence);
 		rc = context_open_bare(&ctx, env, &err);
 	}

@@ -65,9 +65,9 @@ static void row_waiters_cut(void *data)
 	struct context here = *(struct context *)data;
 	struct sql_rows rows = {0};
 	struct error ignored;
-	here.sql = NULL;
+	here.sql = nullptr;
 	if (context_connect(&here, clock_now_ms() + 1000, &ignored) == SQL_OK)
-		(void)context_query(&here, here.sql, STATEMENT_ROW_WAITERS, &rows, &ignored, NULL);
+		(void)context_query(&here, here.sql, STATEMENT_ROW_WAITERS, &rows, &ignored, nullptr);
 	for (size_t i = 0; i < rows.rows; i++)
 		if (session_may_hold(&here, &rows, i))
 			session_cut(&here, &rows, i);
@@ -80,14 +80,14 @@ static int close_writes(struct context *ctx, const struct facts *facts, struct e
 	/* read_only does not stop them, and no other node would get what they bring. */
 	if (facts->server.channels && facts->local_role == ROLE_PRIMARY && !ctx->close_failures) {
 		log_warning("stops replication from outside of the cluster: %s", facts->server.channels);
-		(void)context_do(ctx, STATEMENT_STOP_CHANNELS, err, NULL);
+		(void)context_do(ctx, STATEMENT_STOP_CHANNELS, err, nullptr);
 	}
 	/* First, because an event that is due only once would be lost on a read-only server. */
 	if (ctx->config.manage_events && facts->server.scheduler == TRI_YES && !ctx->close_failures)
 		(void)events_stop(ctx, err);
 	int cutting = facts->local_role == ROLE_PRIMARY ? proc_meanwhile(row_waiters_cut, ctx, ROW_AWAITED_MS) : -1;
 	/* It waits behind commits and locks, and already reads ON meanwhile; after the session's lock_wait_timeout it gives up and reverts. */
-	int rc = context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL);
+	int rc = context_do(ctx, STATEMENT_CLOSE_WRITES, err, nullptr);
 	if (cutting >= 0)
 		close(cutting);
 	if (rc == 0)
@@ -115,7 +115,7 @@ static int open_writes(struct context *ctx, uint64_t epoch, const struct record 
 	events_await_resume(ctx);
 	if (record->mode == RECORD_MAJORITY)
 		store_remove(ctx->escaped_file);
-	int rc = context_do(ctx, STATEMENT_OPEN_WRITES, err, NULL);
+	int rc = context_do(ctx, STATEMENT_OPEN_WRITES, err, nullptr);
 	ctx->opened_ms = clock_now_ms();
 	clients_let_in(ctx);
 	return rc;
@@ -136,7 +136,7 @@ static int promise(struct context *ctx, const struct facts *facts, uint64_t epoc
 	history_begun(ctx, facts);
 	connections_reserve(ctx, facts);
 	ctx->round_begun = true;
-	str_set(&ctx->reported, NULL);
+	str_set(&ctx->reported, nullptr);
 	/* Whose receiver does not run reports at once: that says it, too. */
 	if (ctx->reads_round || (facts->server.has_source == TRI_YES && facts->server.receiver != THREAD_STOPPED))
 		publish_joined(ctx, epoch);
@@ -161,10 +161,10 @@ static int release_commits(struct context *ctx, const struct facts *facts, struc
 	if (silent)
 		(void)store_write(ctx, ctx->back_file, "", &ignored);
 	if (facts->record.mode == RECORD_ALONE && path_exists(ctx->escaped_file) != PRESENCE_YES)
-		(void)store_write_durably(ctx, ctx->escaped_file, "", NULL);
+		(void)store_write_durably(ctx, ctx->escaped_file, "", nullptr);
 	if (store_write(ctx, ctx->released_file, record ? record : "", err))
 		return -1;
-	return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL);
+	return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, nullptr);
 }
 
 static int record_keep(struct context *ctx, const struct facts *facts, const struct record *record, struct error *err)
@@ -174,7 +174,7 @@ static int record_keep(struct context *ctx, const struct facts *facts, const str
 	bool own = facts->local_role == ROLE_PRIMARY && record->epoch == facts->primary_epoch;
 	if (own && record->mode == RECORD_ALONE && facts->commits_escaped == TRI_YES) {
 		log_warning("a KILL has released commits that no replica had: they exist only on this node until a replica receives them");
-		(void)store_write_durably(ctx, ctx->escaped_file, "", NULL);
+		(void)store_write_durably(ctx, ctx->escaped_file, "", nullptr);
 	} else if (own && record->mode == RECORD_MAJORITY) {
 		store_remove(ctx->escaped_file);
 		store_remove(ctx->rewritten_file);
@@ -194,12 +194,13 @@ static int identity_keep(const struct context *ctx, const struct facts *facts, s
 static int semisync_source(struct context *ctx, uint64_t k, struct error *err)
 {
 	_cleanup_free_ char *count = str_printf("%llu", (unsigned long long)k);
-	if (context_do(ctx, STATEMENT_SEMISYNC_POINT, err, NULL) ||
-	    context_do(ctx, STATEMENT_SEMISYNC_WAIT, err, "timeout", SEMISYNC_FOR_EVER, NULL))
+	if (context_do(ctx, STATEMENT_SEMISYNC_POINT, err, nullptr) ||
+	    context_do(ctx, STATEMENT_SEMISYNC_WAIT, err, "timeout", SEMISYNC_FOR_EVER, nullptr))
 		return -1;
-	if (dialect_statement(ctx->dialect, STATEMENT_SEMISYNC_COUNT) && context_do(ctx, STATEMENT_SEMISYNC_COUNT, err, "k", count, NULL))
+	if (dialect_statement(ctx->dialect, STATEMENT_SEMISYNC_COUNT) &&
+	    context_do(ctx, STATEMENT_SEMISYNC_COUNT, err, "k", count, nullptr))
 		return -1;
-	return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_ON, err, NULL);
+	return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_ON, err, nullptr);
 }
 
 /* The sessions of clients: those that are due, and all up to the one of that number. Never called while commits wait for an acknowledgement
@@ -208,7 +209,7 @@ static int kill_sessions(struct context *ctx, uint64_t number, struct error *err
 {
 	struct sql_rows rows = {0};
 	uint64_t left = sessions_left(ctx, 0);
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_SESSIONS, &rows, err, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_SESSIONS, &rows, err, nullptr);
 	if (outcome != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows && outcome != SQL_UNKNOWN; i++) {
@@ -233,7 +234,7 @@ static int kill_sessions(struct context *ctx, uint64_t number, struct error *err
 static int outsiders_cut(struct context *ctx, struct error *err)
 {
 	struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_DUMPS, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_DUMPS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *id = sql_value(&rows, i, "id"), *user = sql_value(&rows, i, "user"), *host = sql_value(&rows, i, "host"),
@@ -248,7 +249,7 @@ static int outsiders_cut(struct context *ctx, struct error *err)
 				*c = '?';
 		log_warning("kills the connection of an external replica: %s", who);
 		(void)store_write(ctx, ctx->outsider_file, who, &ignored);
-		(void)context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, &ignored, "id", id, NULL); /* it may have left by itself */
+		(void)context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, &ignored, "id", id, nullptr); /* it may have left by itself */
 	}
 	sql_rows_clear(&rows);
 	ctx->outsiders_cut = true; /* they end on their own time */
@@ -260,7 +261,7 @@ static char *sysvar_number(const char *value)
 {
 	static const char units[] = "kmg";
 	uint64_t number;
-	const char *rest = value, *unit = NULL;
+	const char *rest = value, *unit = nullptr;
 	if (parse_digits(&rest, &number) && *rest && !rest[1])
 		unit = strchr(units, *rest | 0x20);
 	unsigned int shift = unit ? 10 * (unsigned int)(unit - units + 1) : 0;
@@ -276,7 +277,8 @@ static int sysvars_set(struct context *ctx, const struct sysvars *list, const ch
 		if (ctx->config.manage_events && str_equal(var->name, SCHEDULER_VARIABLE))
 			continue;
 		_cleanup_free_ char *value = sysvar_number(var->value);
-		enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_SET_VARIABLE, err, "name", var->name, "value", value, NULL);
+		enum sql_outcome outcome =
+		    context_run(ctx, ctx->sql, STATEMENT_SET_VARIABLE, err, "name", var->name, "value", value, nullptr);
 		if (outcome == SQL_OK)
 			continue;
 		error_wrap(err, "parameter %s: %s=%s is refused by the server", parameter, var->name, var->value);
@@ -292,7 +294,7 @@ static int sysvars_set(struct context *ctx, const struct sysvars *list, const ch
 /* Those of the primary are tried on a replica, too, so that an error in them is seen now and not at a failover. */
 static int sysvars_apply(struct context *ctx, bool primary, struct error *err)
 {
-	_cleanup_free_ char *refused = NULL;
+	_cleanup_free_ char *refused = nullptr;
 	if (sysvars_set(ctx, &ctx->config.promoted_sysvars, "promoted_sysvars", &refused, err) ||
 	    (!primary && sysvars_set(ctx, &ctx->config.unpromoted_sysvars, "unpromoted_sysvars", &refused, err)))
 		return -1;
@@ -358,7 +360,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		return *verdict->target ? provision(ctx, facts, verdict->target, err) : half_give_up(ctx, err);
 	case STEP_SET_ASIDE:
 		ctx->starts_failed = 0;
-		return facts->copy_placed == TRI_YES ? copy_reject(ctx, facts, NULL, err) : unusable_give_up(ctx, facts, err);
+		return facts->copy_placed == TRI_YES ? copy_reject(ctx, facts, nullptr, err) : unusable_give_up(ctx, facts, err);
 	case STEP_PLACE_COPY:
 		return copy_place(ctx, err);
 	case STEP_COPY_POSITION:
@@ -407,7 +409,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_KILL_SESSIONS:
 		return kill_sessions(ctx, verdict->number, err);
 	case STEP_SEMISYNC_SOURCE_OFF:
-		return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL);
+		return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, nullptr);
 	case STEP_FORGET_ROLE:
 		return role_forget(ctx, facts, err);
 	case STEP_SYSVARS_PRIMARY:

@@ -41,7 +41,7 @@ struct drill {
 int drill_ask(const struct context *ctx, const char *drill, uint64_t epoch, bool node, struct error *err)
 {
 	_cleanup_free_ char *text =
-	    drill ? str_printf("drill=%s epoch=%llu crash=%s", drill, (unsigned long long)epoch, node ? "node" : "server") : NULL;
+	    drill ? str_printf("drill=%s epoch=%llu crash=%s", drill, (unsigned long long)epoch, node ? "node" : "server") : nullptr;
 	return attribute_set(ctx, ATTRIBUTE_DRILL, text, clock_now_ms() + ANSWER_MS, err);
 }
 
@@ -60,10 +60,10 @@ bool drill_asked_since(const struct context *ctx, uint64_t since_s)
 /* Where root has a password, an administrator grants it. */
 static int probes_allow(struct context *ctx, struct error *err)
 {
-	if (context_connect(ctx, clock_now_ms() + ANSWER_MS, err) != SQL_OK || context_do(ctx, STATEMENT_DRILL_TABLE, err, NULL))
+	if (context_connect(ctx, clock_now_ms() + ANSWER_MS, err) != SQL_OK || context_do(ctx, STATEMENT_DRILL_TABLE, err, nullptr))
 		return -1;
 	(void)context_as_root(ctx);
-	(void)context_do(ctx, STATEMENT_DRILL_GRANT, err, "user", ctx->credentials.replication.user, NULL);
+	(void)context_do(ctx, STATEMENT_DRILL_GRANT, err, "user", ctx->credentials.replication.user, nullptr);
 	return 0;
 }
 
@@ -72,7 +72,7 @@ static int probes_await(const struct drill *drill, struct error *err)
 	struct context *ctx = drill->ctx;
 	for (size_t before = 0; clock_left_ms(ctx->deadline_ms) > LOOK_MS; clock_pause_ms(LOOK_MS)) {
 		struct sql_rows rows = {0};
-		if (context_query(ctx, ctx->sql, STATEMENT_DRILL_PROBES, &rows, err, "drill", drill->number, NULL) != SQL_OK)
+		if (context_query(ctx, ctx->sql, STATEMENT_DRILL_PROBES, &rows, err, "drill", drill->number, nullptr) != SQL_OK)
 			return -1;
 		bool arrive = before && rows.rows > before;
 		before = rows.rows;

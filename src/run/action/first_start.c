@@ -52,13 +52,13 @@ static int network_check(struct context *ctx, struct error *err)
 static char *account_seal(const struct account *account)
 {
 	const char *const *argv = WORDS(CHANNEL_PROGRAM, "seal", CLUSTER_KEY, "@SECRET@");
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	if (!account->user || !account->password)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *secret = str_printf("systole\n%s\n%s", account->user, account->password);
-	int rc = program_run(&(struct program){.argv = argv, .secret = secret, .limit_ms = SEAL_MS, .ret_output = &text}, NULL);
+	int rc = program_run(&(struct program){.argv = argv, .secret = secret, .limit_ms = SEAL_MS, .ret_output = &text}, nullptr);
 	explicit_bzero(secret, strlen(secret));
-	return rc ? NULL : str_dup(text);
+	return rc ? nullptr : str_dup(text);
 }
 
 static size_t greetings_count(const struct attr_values *greetings)
@@ -220,5 +220,5 @@ void first_greet(struct context *ctx)
 void first_forget(struct context *ctx)
 {
 	struct error ignored;
-	(void)attribute_set(ctx, ATTRIBUTE_FIRST, NULL, ctx->deadline_ms, &ignored);
+	(void)attribute_set(ctx, ATTRIBUTE_FIRST, nullptr, ctx->deadline_ms, &ignored);
 }

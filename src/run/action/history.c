@@ -130,7 +130,7 @@ static bool begun_read(const struct context *ctx, struct begun *ret)
 	struct fields fields = {0};
 	*ret = (struct begun){0};
 	bool known = text;
-	char *ill = known ? strchr(text, '\n') : NULL;
+	char *ill = known ? strchr(text, '\n') : nullptr;
 	if (ill)
 		*ill++ = '\0';
 	known = known && fields_parse(text, &fields);
@@ -141,8 +141,8 @@ static bool begun_read(const struct context *ctx, struct begun *ret)
 						.begun_ms = number(&fields, "begun"),
 						.applied_ms = number(&fields, "applied")};
 		ret->moved = number(&fields, "moved");
-		ret->from = str_empty(from) ? NULL : str_dup(from);
-		ret->ill = str_empty(ill) ? NULL : str_dup(ill);
+		ret->from = str_empty(from) ? nullptr : str_dup(from);
+		ret->ill = str_empty(ill) ? nullptr : str_dup(ill);
 	}
 	fields_clear(&fields);
 	return known;
@@ -159,7 +159,7 @@ static uint64_t file_moment(const char *path)
 static char *log_current(struct context *ctx, bool received)
 {
 	struct error ignored;
-	char **paths = binlogs_listed(ctx, 1, received, &ignored), *path = paths ? str_dup(paths[0]) : NULL;
+	char **paths = binlogs_listed(ctx, 1, received, &ignored), *path = paths ? str_dup(paths[0]) : nullptr;
 	argv_free(paths);
 	return path;
 }
@@ -167,7 +167,7 @@ static char *log_current(struct context *ctx, bool received)
 void history_begun(struct context *ctx, const struct facts *facts)
 {
 	_cleanup_(begun_clear) struct begun begun = {0};
-	_cleanup_free_ char *noticed = note_get(ctx, NOTE_NOTICED), *path = NULL;
+	_cleanup_free_ char *noticed = note_get(ctx, NOTE_NOTICED), *path = nullptr;
 	uint64_t answer_ms = ctx->answer_ms;
 	if (!ctx->config.instance.clustered)
 		return;
@@ -184,9 +184,9 @@ void history_begun(struct context *ctx, const struct facts *facts)
 	/* Clients write on after it in a switchover only; else it is of an earlier change, or of one that was called off. */
 	if (parse_digits(&at, &noticed_ms) && (now - noticed_ms > RECENT_S * 1000 || (!*at && noticed_ms < written_ms)))
 		noticed_ms = 0;
-	str_set(&begun.from, facts_record(facts)->epoch ? facts_record(facts)->primary : NULL);
+	str_set(&begun.from, facts_record(facts)->epoch ? facts_record(facts)->primary : nullptr);
 	const char *ill = noticed_ms && str_starts(at, MOVED) ? at + strlen(MOVED) : "";
-	str_set(&begun.ill, *ill ? ill : NULL);
+	str_set(&begun.ill, *ill ? ill : nullptr);
 	begun.moved = noticed_ms && *at && !*ill;
 	begun.moments = (struct moments){.written_ms = written_ms, .noticed_ms = noticed_ms, .begun_ms = now};
 	begun_write(ctx, &begun);
@@ -206,7 +206,7 @@ int history_read(struct context *ctx, struct sql *sql, struct history *ret, stru
 {
 	struct sql_rows rows = {0};
 	*ret = (struct history){0};
-	if (context_query(ctx, sql, STATEMENT_MARKS, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_MARKS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	/* The newest come first, for there may be more. */
 	for (size_t i = rows.rows; i-- > 0;) {
@@ -236,7 +236,8 @@ static bool log_has_only_own_rows(struct context *ctx, const char *path, uint64_
 	struct error ignored;
 	size_t own = 0, tables = 0;
 	if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, &ignored) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_LOG_FROM, &rows, &ignored, "file", basename(path), "position", position, NULL) != SQL_OK)
+	    context_query(ctx, ctx->sql, STATEMENT_LOG_FROM, &rows, &ignored, "file", basename(path), "position", position, nullptr) !=
+		SQL_OK)
 		return false;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *info = sql_value(&rows, i, "Info");
@@ -270,14 +271,14 @@ static uint64_t client_wait(struct context *ctx)
 /* Seconds since 1970; 0: never. Of a node that was fenced more than once, --history says the first time. */
 static int fenced_at(const char *node, uint64_t *ret_at)
 {
-	_cleanup_free_ char *out = NULL;
+	_cleanup_free_ char *out = nullptr;
 	const struct program last = {
 	    .argv = WORDS("/usr/sbin/stonith_admin", "--last", node), .limit_ms = PACEMAKER_MS, .ret_output = &out};
 	*ret_at = 0;
-	if (program_run(&last, NULL))
+	if (program_run(&last, nullptr))
 		return -1;
 	/* "Node node1 last fenced at: Tue Dec 22 03:07:00 2026" */
-	const char *time = out ? strstr(out, " at: ") : NULL;
+	const char *time = out ? strstr(out, " at: ") : nullptr;
 	*ret_at = time ? clock_parse(time + strlen(" at: ")) : 0;
 	return 0;
 }
@@ -288,10 +289,10 @@ static char *failure_of(const struct context *ctx, const char *node, uint64_t *r
 {
 	struct cluster_nodes nodes = {0};
 	struct error ignored;
-	char *failure = NULL;
+	char *failure = nullptr;
 	*ret_at = 0;
 	if (cluster_nodes_query(ctx->config.instance.resource, &nodes, clock_now_ms() + PACEMAKER_MS, &ignored))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < nodes.count && !failure; i++)
 		if (str_equal(nodes.items[i].name, node)) {
 			failure = str_dup(nodes.items[i].failure);
@@ -376,8 +377,8 @@ static void row_write(struct context *ctx, uint64_t epoch, const char *node, con
 		facts_clear(&facts);
 		if (wait)
 			clock_pause_ms(1000);
-		else if (!over && context_do(ctx, STATEMENT_BY_ROWS, &err, NULL) == 0)
-			(void)context_do(ctx, STATEMENT_NOTE, &err, "epoch", number, "node", node, "reason", reason, NULL);
+		else if (!over && context_do(ctx, STATEMENT_BY_ROWS, &err, nullptr) == 0)
+			(void)context_do(ctx, STATEMENT_NOTE, &err, "epoch", number, "node", node, "reason", reason, nullptr);
 	}
 	if (*err.sentence)
 		log_warning("the history lacks: %s: %s", reason, err.sentence);
@@ -413,14 +414,14 @@ static char *awaited_observe(const struct context *ctx, const struct begun *begu
 	uint64_t written_ms = begun->moved ? 0 : moments->written_ms;
 	uint64_t steps_ms[] = {written_ms, moments->noticed_ms, moments->begun_ms, moments->promoting_ms, moments->opened_ms, moments->served_ms};
 	uint64_t to_wall_ms = clock_wall_s() * 1000 + 500 - clock_now_ms();
-	_cleanup_free_ char *actions = NULL;
-	for (size_t i = 0; i < ARRAY_LENGTH(steps_ms); i++)
+	_cleanup_free_ char *actions = nullptr;
+	for (size_t i = 0; i < countof(steps_ms); i++)
 		steps_ms[i] += steps_ms[i] ? to_wall_ms : 0;
 	if (written_ms && failed_at * 1000 > steps_ms[0] && failed_at * 1000 < moments->begun_ms + to_wall_ms)
 		steps_ms[0] = failed_at * 1000;
 	if (cluster_other_actions(ctx->config.instance.resource, &actions, clock_now_ms() + PACEMAKER_MS, &(struct error){0}))
-		return NULL;
-	return awaited_find(actions, steps_ms, ARRAY_LENGTH(steps_ms));
+		return nullptr;
+	return awaited_find(actions, steps_ms, countof(steps_ms));
 }
 
 /* Waits until a failure of the old primary would be known. One that replicates from this node has none, or it is on record already. */
@@ -443,10 +444,10 @@ static void write_down(void *data)
 	begin(ctx);
 	uint64_t failed_at = 0;
 	struct ending ending = {.moved = later->begun.moved, .ill = later->begun.ill};
-	_cleanup_free_ char *failure = change.from ? failure_of(ctx, change.from, &failed_at, &ending.gone) : NULL;
+	_cleanup_free_ char *failure = change.from ? failure_of(ctx, change.from, &failed_at, &ending.gone) : nullptr;
 	moments->served_ms = client_wait(ctx);
 	change_measure(&change, moments);
-	change.awaited = change.from ? awaited_observe(ctx, &later->begun, failed_at) : NULL;
+	change.awaited = change.from ? awaited_observe(ctx, &later->begun, failed_at) : nullptr;
 	if (change.from && ending.moved)
 		failure_await(ctx, change.from);
 	else if (change.from)
@@ -454,7 +455,7 @@ static void write_down(void *data)
 	uint64_t promoted = change.from ? promoted_at(ctx, change.from, &ending) : 0,
 		 since = clock_wall_s() - (clock_now_ms() - moments->begun_ms) / 1000 - RECENT_S;
 	since = promoted > since ? promoted : since;
-	ending.failure = failed_at >= since ? failure : NULL;
+	ending.failure = failed_at >= since ? failure : nullptr;
 	ending.adopted = ctx->config.old_primary.host;
 	ending.drill = change.from && !ending.moved && drill_asked_since(ctx, since);
 	ending_observe(ctx, &change, &later->begun, since, ending);

@@ -207,7 +207,7 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 	hear_of_giving_up(ctx, facts);
 	/* A request lasts for one monitor, so that none outlives its command. */
 	if (facts->alone_asked != TRI_UNKNOWN)
-		(void)attribute_set(ctx, ATTRIBUTE_RUN_ALONE, NULL, ctx->deadline_ms, &ctx->last);
+		(void)attribute_set(ctx, ATTRIBUTE_RUN_ALONE, nullptr, ctx->deadline_ms, &ctx->last);
 	if (facts->replaced && facts_in_sync(facts, verdict))
 		note_remove(ctx, NOTE_REPLACED);
 	/* It has been compared with the primary since. */

@@ -76,7 +76,7 @@ static void demotion_make_up(struct context *ctx)
 static void cib_await(struct context *ctx, const char *text)
 {
 	while (corosync_membership_age_ms() < MERGED_MS && clock_left_ms(ctx->deadline_ms) > 2 * ABORT_ARRIVES_MS) {
-		_cleanup_free_ char *cib = NULL;
+		_cleanup_free_ char *cib = nullptr;
 		clock_pause_ms(SCORE_ARRIVES_MS);
 		if (cluster_cib(&cib, clock_now_ms() + ABORT_ARRIVES_MS, &ctx->last) == 0 && strstr(cib, text))
 			return;
@@ -169,7 +169,7 @@ static void settled_note(const struct context *ctx, const struct facts *facts)
 {
 	const struct peer_facts *candidate = facts_find(facts, ctx->config.instance.notify_promote);
 	if (candidate && !promotion_may_bind(&ctx->config, facts, candidate->name, candidate->data_epoch))
-		(void)store_write(ctx, ctx->settled_file, candidate->name, NULL);
+		(void)store_write(ctx, ctx->settled_file, candidate->name, nullptr);
 }
 
 static struct verdict notify_round(struct context *ctx)
@@ -184,7 +184,7 @@ static struct verdict notify_round(struct context *ctx)
 		ctx->near_ms = ctx->patience_ms + 3000;
 	struct facts facts = {0};
 	struct verdict verdict = run_loop(ctx, decide_round, LOOK_SERVER | LOOK_MARK | LOOK_PEERS, &facts);
-	const char *stalled = replication_is_target(ctx) ? why_target_gives_back(&ctx->config, &facts) : NULL;
+	const char *stalled = replication_is_target(ctx) ? why_target_gives_back(&ctx->config, &facts) : nullptr;
 	if (stalled) {
 		unpromoted_note(ctx, &facts);
 		switchover_refuse(ctx, &facts, stalled);
@@ -222,7 +222,7 @@ static struct verdict notify_round(struct context *ctx)
 /* The address waits for every node's notification: one that has nothing to do looks at nothing, and has its next monitor look at all. */
 static bool settled(const struct context *ctx)
 {
-	_cleanup_free_ char *with = NULL;
+	_cleanup_free_ char *with = nullptr;
 	struct error ignored;
 	if (file_read(ctx->settled_file, 256, &with, &ignored) || !str_equal(with, ctx->config.instance.notify_promote))
 		return false;
@@ -241,7 +241,7 @@ static struct verdict notify_follow(struct context *ctx)
 	/* A former primary takes a second to become a source for nobody: with others to acknowledge, its monitor does that. */
 	bool later = facts.server.source_on == TRI_YES && facts_database_voters(&ctx->config, &facts) > 2;
 	if (facts.server.has_source != TRI_UNKNOWN && facts.local_role == ROLE_REPLICA && facts.worker == TRI_NO && !later)
-		verdict = run_loop(ctx, decide_follow, LOOK_SERVER | LOOK_PEERS, NULL);
+		verdict = run_loop(ctx, decide_follow, LOOK_SERVER | LOOK_PEERS, nullptr);
 	facts_clear(&facts);
 	return verdict;
 }
@@ -287,7 +287,7 @@ static void look_again(struct context *ctx, struct facts *facts)
 	clock_pause_ms(2);
 	observe(ctx, LOOK_SERVER, &now);
 	server_facts_clear(&facts->server);
-	str_set(&facts->disk.directory, NULL);
+	str_set(&facts->disk.directory, nullptr);
 	facts->server = now.server;
 	facts->disk = now.disk;
 	facts->patience_over = now.patience_over;
@@ -372,7 +372,7 @@ static void end_alone(struct context *ctx)
  * again aborts the transition. */
 static void score_restore(struct context *ctx)
 {
-	_cleanup_free_ char *score = NULL;
+	_cleanup_free_ char *score = nullptr;
 	if (corosync_membership_age_ms() > MERGED_MS ||
 	    cluster_score_get(ctx->config.instance.resource, &score, ctx->patience_ms, &ctx->last) || !score)
 		return;

@@ -35,14 +35,14 @@ static bool copy_percent(struct context *ctx, uint64_t bytes, uint64_t *ret_perc
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
-	const char *text = NULL;
+	const char *text = nullptr;
 	bool known = false;
 	if (bytes) {
 		*ret_percent = copy_counted(ctx) * 100 / bytes;
 		known = true;
 	} else if (ctx->sql && dialect_statement(ctx->dialect, STATEMENT_CLONE_PROGRESS) && filling_says(ctx, FILLING_CLONED) &&
-		   context_query(ctx, ctx->sql, STATEMENT_CLONE_PROGRESS, &rows, &ignored, NULL) == SQL_OK) {
-		text = rows.rows ? sql_value(&rows, 0, "percent") : NULL;
+		   context_query(ctx, ctx->sql, STATEMENT_CLONE_PROGRESS, &rows, &ignored, nullptr) == SQL_OK) {
+		text = rows.rows ? sql_value(&rows, 0, "percent") : nullptr;
 		known = text && parse_u64(text, 0, UINT64_MAX, ret_percent);
 		sql_rows_clear(&rows);
 	}
@@ -58,7 +58,7 @@ static char *provisioning(struct context *ctx, char **word)
 	_cleanup_free_ char *text = note_get(ctx, NOTE_PROGRESS);
 	uint64_t bytes = 0, percent;
 	if (!text)
-		return NULL;
+		return nullptr;
 	const char *what = text;
 	/* The server remembers the last copy's progress when it is over. */
 	if (!parse_digits(&what, &bytes) || !copy_percent(ctx, bytes, &percent))
@@ -84,7 +84,7 @@ void warnings_begin(struct context *ctx, struct warnings *warnings)
 
 char *warnings_of_loop(struct context *ctx, const struct facts *facts, struct warnings *warnings)
 {
-	char *word = NULL;
+	char *word = nullptr;
 	if (*ctx->last.sentence)
 		warnings->of[WARNING_UNSEEN] = str_dup(ctx->last.sentence);
 	if (facts->worker == TRI_YES)

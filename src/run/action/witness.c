@@ -77,7 +77,7 @@ static struct verdict witness_start(struct context *ctx)
 	first_greet(ctx);
 	published_forget(ctx);
 	publish_no_score(ctx);
-	struct verdict verdict = run_loop(ctx, decide_witness, LOOK_PEERS, NULL);
+	struct verdict verdict = run_loop(ctx, decide_witness, LOOK_PEERS, nullptr);
 	if (verdict.code == OCF_DEGRADED)
 		verdict.code = OCF_SUCCESS;
 	return verdict;

@@ -48,7 +48,7 @@ static int worker_run(struct context *ctx)
 	if (verdict.code == OCF_SUCCESS) {
 		struct error err;
 		note_remove(ctx, NOTE_PROGRESS);
-		(void)note_set(ctx, NOTE_ENDING, "", NULL);
+		(void)note_set(ctx, NOTE_ENDING, "", nullptr);
 		ctx->deadline_ms = clock_now_ms() + 5000;
 		/* From now on this node can report. The score comes last: an election that it begins finds no worker here any more. */
 		facts.detached = TRI_NO;
@@ -72,7 +72,7 @@ static int witness_worker_run(struct context *ctx)
 	ctx->patience_ms = clock_now_ms() + 20000;
 	ctx->deadline_ms = ctx->near_ms = ctx->patience_ms + 2000;
 	ctx->sources_asked = ctx->instances_asked = true;
-	struct verdict verdict = run_loop(ctx, decide_witness, LOOK_PEERS, NULL);
+	struct verdict verdict = run_loop(ctx, decide_witness, LOOK_PEERS, nullptr);
 	return verdict.code == OCF_ERR_GENERIC;
 }
 

@@ -43,7 +43,7 @@ static int look_where_it_is_down(struct situation *now, struct error *err)
 		struct net_link link;
 		if (!ours || !ip_equal(&address->ip, &config->ip) || (config->nic && address->link != now->link.index))
 			continue;
-		if (net_link(NULL, address->link, &link, err))
+		if (net_link(nullptr, address->link, &link, err))
 			return -1;
 		if (link.up || link.loopback)
 			continue;
@@ -72,7 +72,7 @@ static int look(struct situation *now, struct error *err)
 	now->place = address_place(config, now->link.index, &routes);
 	free(routes.items);
 	if (!rc && now->place.link && !config->nic)
-		rc = net_link(NULL, now->place.link, &now->link, err);
+		rc = net_link(nullptr, now->place.link, &now->link, err);
 	now->held = address_find(config, now->place, &now->addresses);
 	return rc || now->held ? rc : look_where_it_is_down(now, err);
 }
@@ -101,7 +101,7 @@ static int link_ready(struct situation *now, struct error *err)
 	if (net_link_raise(&now->link, err))
 		return -1;
 	do {
-		if (net_link(NULL, now->place.link, &now->link, err))
+		if (net_link(nullptr, now->place.link, &now->link, err))
 			return -1;
 		if (now->link.carrier || !now->config->check_link_status)
 			return 0;
@@ -146,7 +146,7 @@ static void announce(struct situation *now)
 static int give(struct situation *now, struct error *err)
 {
 	const struct address_config *config = now->config;
-	_cleanup_free_ char *label = config->iflabel ? str_printf("%s:%s", now->link.name, config->iflabel) : NULL;
+	_cleanup_free_ char *label = config->iflabel ? str_printf("%s:%s", now->link.name, config->iflabel) : nullptr;
 	char hardware[HARDWARE_TEXT];
 	struct hardware other;
 	struct net_give wanted = {.ip = config->ip,
@@ -256,7 +256,7 @@ static const struct {
 void address_usage(void)
 {
 	fputs("usage: address {", stdout);
-	for (size_t i = 0; i < ARRAY_LENGTH(actions); i++)
+	for (size_t i = 0; i < countof(actions); i++)
 		printf("%s|", actions[i].name);
 	puts("meta-data|usage}\n\nThe resource agent ocf:systole:address: an IPv4 or IPv6 address that moves.\n"
 	     "Pacemaker runs it; the parameters come in OCF_RESKEY_ variables, see meta-data.");
@@ -268,12 +268,12 @@ int address_run(const char *name, char *const *env)
 	struct situation now = {.config = &config, .announce_fd = -1};
 	struct error err = {0};
 	size_t i = 0;
-	while (i < ARRAY_LENGTH(actions) && strcmp(actions[i].name, name) != 0)
+	while (i < countof(actions) && strcmp(actions[i].name, name) != 0)
 		i++;
-	if (i == ARRAY_LENGTH(actions)) {
+	if (i == countof(actions)) {
 		error_set(&err, OCF_ERR_UNIMPLEMENTED, "no such action: %s", name);
 	} else if (version_check(env, &err) == 0 && address_config_load(env, actions[i].lenient, &config, &err) == 0) {
-		log_open(config.instance.resource, name, NULL, NULL);
+		log_open(config.instance.resource, name, nullptr, nullptr);
 		if (config.network_namespace && net_enter(config.network_namespace, &err))
 			err.code = err.code == OCF_ERR_INSTALLED ? actions[i].without : err.code;
 		else if (actions[i].run(&now, &err) == 0)

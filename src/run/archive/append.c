@@ -32,15 +32,15 @@ enum {
 static int files_list(struct context *ctx, const char *last, struct names *ret, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	_cleanup_free_ char *text = NULL;
-	char *rest = NULL;
-	if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, NULL) != SQL_OK)
+	_cleanup_free_ char *text = nullptr;
+	char *rest = nullptr;
+	if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	_cleanup_free_ char *list = log_index_running(ctx, sql_value(&rows, 0, "list"), NOTE_BINLOG_LIST);
 	const char *directory = sql_value(&rows, 0, "directory");
 	if (list && directory && file_read(list, BINLOG_INDEX_MAX, &text, err))
 		return -1;
-	for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line; line = strtok_r(NULL, "\n", &rest)) {
+	for (char *line = text ? strtok_r(text, "\n", &rest) : nullptr; line; line = strtok_r(nullptr, "\n", &rest)) {
 		names_add(ret, *line == '/' ? str_dup(line) : str_printf("%s/%s", directory, line));
 		if (str_equal(strrchr(ret->items[ret->count - 1], '/') + 1, last))
 			return 0;
@@ -53,7 +53,7 @@ static const char *status_variable(const struct sql_rows *rows, const char *name
 	for (size_t i = 0; i < rows->rows; i++)
 		if (str_equal(sql_value(rows, i, "Variable_name"), name))
 			return sql_value(rows, i, "Value");
-	return NULL;
+	return nullptr;
 }
 
 static bool has_transaction(const char *path, uint64_t end)
@@ -62,7 +62,7 @@ static bool has_transaction(const char *path, uint64_t end)
 	struct binlog binlog = {0};
 	struct binlog_event event = {0};
 	size_t at = 0;
-	(void)file_map(path, &map, NULL);
+	(void)file_map(path, &map, nullptr);
 	while (!event.ends && binlog_next(&binlog, map.bytes, map.size < end ? map.size : end, &at, &event) == BINLOG_WHOLE)
 		;
 	return event.ends;
@@ -76,7 +76,7 @@ static int rotation_check(struct context *ctx, const struct committed_logs *logs
 	if (has_transaction(logs->files.items[logs->files.count - 1], logs->end))
 		return 0;
 	clock_pause_ms(WAITS_BY_MS);
-	if (context_query(ctx, ctx->sql, STATEMENT_SEMISYNC_STATUS, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_SEMISYNC_STATUS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	return number_or(status_variable(&rows, "Rpl_semi_sync_master_wait_sessions"), 0)
 		   ? error_set(err, OCF_ERR_GENERIC, "commits are waiting for a semi-sync replica")
@@ -88,8 +88,8 @@ int committed_logs_observe(struct context *ctx, struct committed_logs *ret, stru
 	_cleanup_(sql_rows_clear) struct sql_rows committed = {0}, server = {0};
 	enum gtid_flavour flavour = ctx->dialect->from.flavour;
 	bool by_place = dialect_statement(ctx->dialect, STATEMENT_ARCHIVE_COMMITTED);
-	if ((by_place && context_query(ctx, ctx->sql, STATEMENT_ARCHIVE_COMMITTED, &committed, err, NULL) != SQL_OK) ||
-	    context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &server, err, NULL) != SQL_OK)
+	if ((by_place && context_query(ctx, ctx->sql, STATEMENT_ARCHIVE_COMMITTED, &committed, err, nullptr) != SQL_OK) ||
+	    context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &server, err, nullptr) != SQL_OK)
 		return -1;
 	const char *last = status_variable(&committed, "Binlog_snapshot_file");
 	struct committed_logs logs = {.limit = gtid_set_parse(flavour, sql_value(&server, 0, "executed")),
@@ -123,7 +123,7 @@ static struct gtid_set *position_before(const struct committed_logs *logs, size_
 	struct binlog_event event;
 	enum binlog_end end = BINLOG_WHOLE;
 	if (file_map(logs->files.items[file], &map, err))
-		return NULL;
+		return nullptr;
 	for (size_t at = 0; end == BINLOG_WHOLE && !binlog.previous && !binlog.open;)
 		end = binlog_next(&binlog, map.bytes, map.size, &at, &event);
 	struct gtid_set *before = binlog_previous(&binlog);
@@ -136,7 +136,7 @@ static struct gtid_set *position_before(const struct committed_logs *logs, size_
 		error_set(err, OCF_ERR_UNIMPLEMENTED,
 			  "%s is encrypted, and only plain binary logs can be archived: switch their encryption off",
 			  logs->files.items[file]);
-	return NULL;
+	return nullptr;
 }
 
 struct gtid_set *committed_logs_start(const struct committed_logs *logs, struct error *err)
@@ -151,7 +151,7 @@ static bool file_has_tip(const char *path, const struct piece *tip)
 	struct binlog binlog = {0};
 	struct binlog_event event;
 	char gtid[BINLOG_GTID_TEXT];
-	(void)file_map(path, &map, NULL);
+	(void)file_map(path, &map, nullptr);
 	for (size_t at = 0; binlog_next(&binlog, map.bytes, map.size, &at, &event) == BINLOG_WHOLE;) {
 		if (!event.ends)
 			continue;
@@ -169,7 +169,7 @@ bool committed_logs_continue(const struct committed_logs *logs, const struct pie
 	if (!gtid_set_reaches(logs->limit, tip->after))
 		return false;
 	for (size_t file = logs->files.count; file-- > 0;) {
-		_cleanup_gtid_ struct gtid_set *before = position_before(logs, file, NULL);
+		_cleanup_gtid_ struct gtid_set *before = position_before(logs, file, nullptr);
 		if (!before)
 			return false;
 		if (*tip->last && !gtid_set_reaches(before, last))
@@ -198,7 +198,7 @@ struct piece_writer {
 
 static void part_add(struct piece_writer *writer, size_t from, size_t to)
 {
-	struct file_map *last = writer->part_count ? &writer->parts[writer->part_count - 1] : NULL;
+	struct file_map *last = writer->part_count ? &writer->parts[writer->part_count - 1] : nullptr;
 	writer->bytes += to - from;
 	if (last && last->bytes + last->size == writer->map.bytes + from) {
 		last->size += to - from;
@@ -297,7 +297,7 @@ static int file_append(struct piece_writer *writer, const char *path, uint64_t e
 	}
 	piece_clear(&writer->piece);
 	free(writer->parts);
-	writer->parts = NULL;
+	writer->parts = nullptr;
 	file_unmap(&writer->map);
 	return rc;
 }
@@ -334,7 +334,7 @@ int archive_append(const struct committed_logs *logs, const struct archive_histo
 		if (!before)
 			return -1;
 		if (!gtid_set_reaches(tip->piece.after, before)) {
-			ret->missing = gtid_set_reaches(tip->piece.after, logs->limit) ? NULL : gtid_set_copy(before);
+			ret->missing = gtid_set_reaches(tip->piece.after, logs->limit) ? nullptr : gtid_set_copy(before);
 			return 0;
 		}
 		writer.before = before;

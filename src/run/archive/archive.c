@@ -20,7 +20,7 @@
 /* Reads the key=value fields on the first line of a file. A missing or empty file gives no fields. */
 static int fields_read(const char *dir, const char *name, struct fields *ret, struct error *err)
 {
-	_cleanup_free_ char *path = str_printf("%s/%s", dir, name), *text = NULL;
+	_cleanup_free_ char *path = str_printf("%s/%s", dir, name), *text = nullptr;
 	if (storage_read(path, GTID_TEXT_MAX + 256, &text, err))
 		return -1;
 	if (text)
@@ -163,7 +163,7 @@ void archive_clear(struct archive *archive)
 
 const struct archive_history *archive_newest(const struct archive *archive)
 {
-	return archive->count ? &archive->histories[archive->count - 1] : NULL;
+	return archive->count ? &archive->histories[archive->count - 1] : nullptr;
 }
 
 int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start,

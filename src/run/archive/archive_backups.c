@@ -43,7 +43,7 @@ int archive_backups_list(struct archive_history *history, struct error *err)
 	history->marks = mem_alloc((names.count + 1) * sizeof(*history->marks));
 	for (size_t i = 0; i < names.count; i++) {
 		uint64_t time_s = stamp_parse(names.items[i]);
-		for (unsigned int mark = 0; time_s && mark < ARRAY_LENGTH(suffixes); mark++) {
+		for (unsigned int mark = 0; time_s && mark < countof(suffixes); mark++) {
 			if (!str_equal(names.items[i] + STAMP_TEXT - 1, suffixes[mark]))
 				continue;
 			if (!mark)
@@ -117,20 +117,20 @@ static enum backup_state position_read(const struct archive_history *history, ui
 
 struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err)
 {
-	struct gtid_set *position = NULL;
-	return position_read(history, time_s, &position, err) == BACKUP_SOUND ? position : NULL;
+	struct gtid_set *position = nullptr;
+	return position_read(history, time_s, &position, err) == BACKUP_SOUND ? position : nullptr;
 }
 
 enum backup_state archive_backup_state(const struct archive_history *history, uint64_t time_s, struct error *err)
 {
-	_cleanup_gtid_ struct gtid_set *position = NULL;
+	_cleanup_gtid_ struct gtid_set *position = nullptr;
 	return position_read(history, time_s, &position, err);
 }
 
 int archive_backup_identity_check(const struct archive *archive, const char *path, struct error *err)
 {
 	struct backup about;
-	enum backup_state state = backup_lines_read(path, &about, NULL, err);
+	enum backup_state state = backup_lines_read(path, &about, nullptr, err);
 	if (state == BACKUP_DAMAGED)
 		return error_set(err, OCF_ERR_GENERIC, "%s is no backup, or is damaged: move it out of the archive", path);
 	if (state == BACKUP_UNREADABLE)
@@ -153,8 +153,8 @@ int archive_backup_mark(const struct archive_history *history, uint64_t time_s, 
 char *archive_mark_text(const struct archive_history *history, uint64_t time_s, enum backup_mark mark)
 {
 	_cleanup_free_ char *path = path_make(history, time_s, mark);
-	char *text = NULL;
-	if (storage_read(path, MARK_MAX, &text, NULL) == 0 && text)
+	char *text = nullptr;
+	if (storage_read(path, MARK_MAX, &text, nullptr) == 0 && text)
 		str_plain(text, ' ');
 	return text;
 }
@@ -175,7 +175,7 @@ uint64_t archive_backup_failed(const struct archive_history *history)
 
 void archive_backup_names(uint64_t time_s, struct names *names)
 {
-	for (unsigned int mark = ARRAY_LENGTH(suffixes); mark-- > 0;)
+	for (unsigned int mark = countof(suffixes); mark-- > 0;)
 		if (suffixes[mark])
 			names_add(names, name_make(time_s, mark));
 }

@@ -170,9 +170,8 @@ static int piece_store(const struct archive_history *history, struct tip *tip, c
 			       : error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", day, strerror(errno));
 }
 
-static int number_take(const struct piece_file *piece_file, void *data, struct error *err)
+static int number_take(const struct piece_file *piece_file, void *data, struct error *)
 {
-	(void)err;
 	*(uint64_t *)data = piece_file->name.number;
 	return 1;
 }
@@ -190,7 +189,7 @@ static int piece_write(const struct archive_history *history, struct tip *tip, c
 	_cleanup_free_ char *draft = draft_write(day, parts, count, err);
 	int rc = draft ? piece_store(history, tip, day, draft, name, err) : -1;
 	if (rc && draft)
-		(void)file_remove(draft, NULL);
+		(void)file_remove(draft, nullptr);
 	return rc;
 }
 
@@ -230,5 +229,5 @@ int tip_add(const struct archive_history *history, struct tip *tip, struct piece
 void tip_clear(struct tip *tip)
 {
 	piece_clear(&tip->piece);
-	str_set(&tip->day, NULL);
+	str_set(&tip->day, nullptr);
 }

@@ -94,7 +94,7 @@ static void obstacle_note(struct context *ctx)
 	if (rounds_left && --rounds_left)
 		return;
 	if (backup_rehearse(ctx, &err)) {
-		(void)note_set(ctx, NOTE_BACKUP_OBSTACLE, err.sentence, NULL);
+		(void)note_set(ctx, NOTE_BACKUP_OBSTACLE, err.sentence, nullptr);
 		return;
 	}
 	note_remove(ctx, NOTE_BACKUP_OBSTACLE);
@@ -105,7 +105,7 @@ static int archiver_main(void *data)
 {
 	struct archiver *archiver = data;
 	struct context *ctx = archiver->ctx;
-	_cleanup_free_ char *requests = NULL, *states = NULL;
+	_cleanup_free_ char *requests = nullptr, *states = nullptr;
 	for (uint64_t next_ms = 0; worker_goes_on(ctx, WORKER_ARCHIVER); clock_pause_ms(POLL_MS)) {
 		bool hurried = archiver->status.primary && archiver->owns && is_hurried(ctx, &requests);
 		uint64_t began_ms = clock_now_ms();
@@ -115,7 +115,7 @@ static int archiver_main(void *data)
 		archiver_round(archiver);
 		next_ms = began_ms + (archiver->status.failed ? RETRY_MS : archive_within_s(&ctx->config) * 500 - POLL_MS);
 		if (worker_goes_on(ctx, WORKER_ARCHIVER))
-			(void)archiver_status_write(ctx, &archiver->status, NULL);
+			(void)archiver_status_write(ctx, &archiver->status, nullptr);
 		if (worker_goes_on(ctx, WORKER_ARCHIVER) && archiver->owns && !archiver->status.failed)
 			schedule_tend(ctx, archiver->backup_due);
 		verified_publish(archiver);
@@ -137,7 +137,8 @@ static void status_pause(const struct context *ctx)
 {
 	struct archiver_status status;
 	if (archiver_status_read(ctx, &status) && status.since_s)
-		(void)archiver_status_write(ctx, &(struct archiver_status){.until_s = status.until_s, .backup_s = status.backup_s}, NULL);
+		(void)archiver_status_write(ctx, &(struct archiver_status){.until_s = status.until_s, .backup_s = status.backup_s},
+					    nullptr);
 }
 
 void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
@@ -157,7 +158,7 @@ void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
 							   .since_s = clock_wall_s(),
 							   .until_s = archiver.status.until_s,
 							   .backup_s = archiver.status.backup_s};
-	(void)archiver_status_write(ctx, &archiver.status, NULL);
+	(void)archiver_status_write(ctx, &archiver.status, nullptr);
 	(void)worker_start(ctx, WORKER_ARCHIVER, purpose, archiver_main, &archiver);
 }
 

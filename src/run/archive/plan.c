@@ -49,7 +49,7 @@ static int transactions_walk(struct walk *walk, struct opened_piece *opened, uin
 	while (opened->at < opened->map.size) {
 		if (!piece_next(opened, &event))
 			return error_set(err, OCF_ERR_GENERIC, "piece %llu is damaged", (unsigned long long)walk->number);
-		_cleanup_gtid_ struct gtid_set *one = event.ends ? binlog_gtid_set(&opened->binlog.gtid) : NULL;
+		_cleanup_gtid_ struct gtid_set *one = event.ends ? binlog_gtid_set(&opened->binlog.gtid) : nullptr;
 		if (!one || gtid_set_reaches(cursor->position, one))
 			continue;
 		walk->at_target = target_is_reached(walk->target, one, opened->commit_s);
@@ -149,12 +149,11 @@ int plan_read(struct plan *plan, struct plan_cursor *cursor, plan_sink *sink, vo
 
 /* Records a piece as the plan's first, and stops the backward search, if it begins at or before the backup's position. Time alone would
  * not do, because a replica's backup may be far older than its name says. */
-static int first_piece_find(const struct piece_file *piece_file, void *data, struct error *err)
+static int first_piece_find(const struct piece_file *piece_file, void *data, struct error *)
 {
 	struct plan *plan = data;
 	_cleanup_(piece_close) struct opened_piece opened = {0};
-	(void)err;
-	if (piece_file->name.time_s > plan->backup_s || piece_open(piece_file, false, &opened, NULL) ||
+	if (piece_file->name.time_s > plan->backup_s || piece_open(piece_file, false, &opened, nullptr) ||
 	    !gtid_set_reaches(plan->from, opened.piece.before))
 		return 0;
 	plan->first = piece_file->name.number;
@@ -284,14 +283,13 @@ static bool name_reaches(const char *file, const struct gtid_set *one)
 static bool follows_backup(const struct plan *plan, const struct piece_file *piece)
 {
 	_cleanup_(piece_close) struct opened_piece opened = {0};
-	return piece_open(piece, false, &opened, NULL) == 0 && gtid_set_reaches(plan->from, opened.piece.before);
+	return piece_open(piece, false, &opened, nullptr) == 0 && gtid_set_reaches(plan->from, opened.piece.before);
 }
 
-static int name_survey(const struct piece_file *piece, void *data, struct error *err)
+static int name_survey(const struct piece_file *piece, void *data, struct error *)
 {
 	struct survey *survey = data;
 	const struct target *target = survey->target;
-	(void)err;
 	if (piece->name.number < survey->plan->first)
 		return 0;
 	if (survey->file)
@@ -303,7 +301,7 @@ static int name_survey(const struct piece_file *piece, void *data, struct error 
 	survey->name = piece->name;
 	survey->bytes += piece_stored_bytes(piece);
 	survey->has_target =
-	    target->before ? name_reaches(piece->file, target->before) : target_is_reached(target, NULL, piece->name.time_s);
+	    target->before ? name_reaches(piece->file, target->before) : target_is_reached(target, nullptr, piece->name.time_s);
 	return survey->has_target || survey->doubtful;
 }
 

@@ -7,7 +7,7 @@
 static bool names_are_unchanged(const struct recall *recall)
 {
 	_cleanup_(names_clear) struct names now = {0};
-	if (storage_list_again(archive_newest(&recall->archive)->dir, &now, NULL) || now.count != recall->names.count)
+	if (storage_list_again(archive_newest(&recall->archive)->dir, &now, nullptr) || now.count != recall->names.count)
 		return false;
 	for (size_t i = 0; i < now.count; i++)
 		if (!str_equal(now.items[i], recall->names.items[i]))
@@ -32,7 +32,7 @@ bool recall_holds(struct recall *recall, bool primary, bool calm)
 			storage_economize(recall->archive.dir);
 		return true;
 	}
-	storage_economize(NULL);
+	storage_economize(nullptr);
 	archive_clear(&recall->archive);
 	return false;
 }
@@ -42,7 +42,7 @@ void recall_renew(struct recall *recall)
 	recall->rounds = 0;
 	names_clear(&recall->names);
 	if (recall->archive.count && path_is_remote(recall->archive.dir))
-		(void)storage_list(archive_newest(&recall->archive)->dir, &recall->names, NULL);
+		(void)storage_list(archive_newest(&recall->archive)->dir, &recall->names, nullptr);
 }
 
 int recall_tip(struct recall *recall, enum gtid_flavour flavour, struct error *err)

@@ -171,7 +171,7 @@ static int supply_request(struct round *round, const struct gtid_set *missing, s
 static struct history_facts history_observe(const struct round *round)
 {
 	const struct archive_history *history = round->history;
-	return (struct history_facts){.exists = history != NULL,
+	return (struct history_facts){.exists = history != nullptr,
 				      .ended = history && history->ended,
 				      .same_generation = history && history->generation == round->generation,
 				      .archived = round->tip->piece.after,
@@ -227,9 +227,9 @@ static int demoted_round(struct round *round, struct error *err)
  * because the primary has executed them. It is no error if another archiver was faster. */
 static int replica_round(struct round *round, struct error *err)
 {
-	_cleanup_free_ char *path = round->history ? str_printf("%s/" HISTORY_WANTED, round->history->dir) : NULL, *text = NULL;
+	_cleanup_free_ char *path = round->history ? str_printf("%s/" HISTORY_WANTED, round->history->dir) : nullptr, *text = nullptr;
 	struct append_result result = {0};
-	if (!path || !round->history->wanted || storage_read(path, GTID_TEXT_MAX, &text, NULL) || !text)
+	if (!path || !round->history->wanted || storage_read(path, GTID_TEXT_MAX, &text, nullptr) || !text)
 		return 0;
 	if (round_observe(round, err))
 		return -1;
@@ -351,7 +351,7 @@ static int round_step(struct archiver *archiver, struct error *err)
 	struct access_facts facts = {.primary = status->primary,
 				     .own = round.own,
 				     .owner = round.archive->owner,
-				     .has_history = round.history != NULL,
+				     .has_history = round.history != nullptr,
 				     .used_before = owner_was_here(archiver->ctx)};
 	int rc = access_apply(&round, &facts, err);
 	if (rc || !archiver->owns || !round.history)

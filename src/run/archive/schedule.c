@@ -45,7 +45,7 @@ bool schedule_is_due(const struct config *config, const struct archive *archive,
 	if (!history || history->ended)
 		return false;
 	const struct schedule_facts facts = {.at_s = backup_time(config),
-					     .chosen = config->backup_at != NULL,
+					     .chosen = config->backup_at != nullptr,
 					     .timer = path_exists(TIMER_LINK) == PRESENCE_YES,
 					     .own_schedule = archive->own_schedule,
 					     .began_s = local_time(history->began_s),
@@ -67,7 +67,7 @@ static uint64_t failures_read(const struct context *ctx)
 static char *line_make(char *text)
 {
 	struct strbuf line = {0};
-	for (char *rest = NULL, *word = strtok_r(text, " \n", &rest); word; word = strtok_r(NULL, " \n", &rest))
+	for (char *rest = nullptr, *word = strtok_r(text, " \n", &rest); word; word = strtok_r(nullptr, " \n", &rest))
 		strbuf_addf(&line, "%s%s", line.length ? " " : "", word);
 	return strbuf_take(&line);
 }
@@ -75,7 +75,7 @@ static char *line_make(char *text)
 /* Returns the command's errors without its line about the backup's position, which can be longer than a note. */
 static const char *cause_find(const char *errors)
 {
-	const char *position = strstr(errors, " as of "), *end = position ? strstr(position, ". ") : NULL;
+	const char *position = strstr(errors, " as of "), *end = position ? strstr(position, ". ") : nullptr;
 	return end ? end + 2 : errors;
 }
 
@@ -83,13 +83,13 @@ static const char *cause_find(const char *errors)
 static int backup_main(void *data)
 {
 	const struct context *ctx = data;
-	const char *const argv[] = {"/usr/bin/env", "systole", "backup", "--if-due", "--database", ctx->config.instance.resource, NULL};
-	_cleanup_free_ char *output = NULL, *errors = NULL;
+	const char *const argv[] = {"/usr/bin/env", "systole", "backup", "--if-due", "--database", ctx->config.instance.resource, nullptr};
+	_cleanup_free_ char *output = nullptr, *errors = nullptr;
 	struct error err;
 	int status = 0;
 	int rc = proc_help(&(struct proc_helper){.argv = (char *const *)argv, .input = -1}, clock_now_ms() + COPY_DEADLINE_MS, &status,
 			   &output, &errors, &err);
-	_cleanup_free_ char *said = rc ? NULL : line_make(output), *why = line_make(rc ? err.sentence : errors);
+	_cleanup_free_ char *said = rc ? nullptr : line_make(output), *why = line_make(rc ? err.sentence : errors);
 	if (!str_empty(said))
 		log_info("%s%s%s", said, status ? "" : " ", status ? "" : why);
 	if (rc == 0 && status == 0)
@@ -111,7 +111,7 @@ void schedule_tend(struct context *ctx, bool due)
 	if (!due || clock_now_ms() < next_ms || age_ms / 1000 < backup_retry_s(failures_read(ctx)))
 		return;
 	next_ms = clock_now_ms() + OFFER_MS;
-	while (waitpid(-1, NULL, WNOHANG) > 0)
+	while (waitpid(-1, nullptr, WNOHANG) > 0)
 		;
 	(void)worker_start(ctx, WORKER_BACKUP, "", backup_main, ctx);
 }

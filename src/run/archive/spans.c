@@ -51,10 +51,10 @@ static struct outline day_outline(const char *day)
 {
 	_cleanup_(names_clear) struct names files = {0};
 	struct outline outline = {0};
-	if ((path_is_remote(day) ? storage_list : dir_list_unsorted)(day, &files, NULL))
+	if ((path_is_remote(day) ? storage_list : dir_list_unsorted)(day, &files, nullptr))
 		return outline;
 	_cleanup_free_ uint64_t *numbers = mem_alloc((files.count + 1) * sizeof(*numbers));
-	const char *first = NULL;
+	const char *first = nullptr;
 	size_t count = 0;
 	for (size_t i = 0; i < files.count; i++) {
 		struct piece_name name;
@@ -77,9 +77,9 @@ static struct outline day_outline(const char *day)
 static char *record_read(const struct archive_history *history)
 {
 	_cleanup_free_ char *path = str_printf("%s/" HISTORY_DAYS, history->dir);
-	char *record = NULL;
+	char *record = nullptr;
 	if (path_is_remote(path))
-		(void)storage_read(path, RECORD_MAX, &record, NULL);
+		(void)storage_read(path, RECORD_MAX, &record, nullptr);
 	return record;
 }
 
@@ -88,7 +88,7 @@ static struct outline outline_recorded(const char *record, const char *day)
 	_cleanup_(fields_clear) struct fields fields = {0};
 	_cleanup_free_ char *key = str_printf("day=%s ", basename(day));
 	const char *at = strstr(record, key);
-	_cleanup_free_ char *line = at ? str_ndup(at, strcspn(at, "\n")) : NULL;
+	_cleanup_free_ char *line = at ? str_ndup(at, strcspn(at, "\n")) : nullptr;
 	if (!line || !fields_parse(line, &fields))
 		return (struct outline){0};
 	const char *first = fields_get(&fields, "first");
@@ -111,7 +111,7 @@ static void *reader_run(void *data)
 	for (size_t i; (i = reading->next++) < reading->days->count;)
 		if (!reading->outlines[i].file)
 			reading->outlines[i] = day_outline(reading->days->items[i]);
-	return NULL;
+	return nullptr;
 }
 
 /* Finds the first and last piece of each day, in several threads; `file` is NULL for a day that is empty, unreadable or has a gap. The
@@ -130,12 +130,12 @@ static struct outline *days_outline(const struct archive_history *history, const
 			names_add(&unknown, str_dup(days->items[i]));
 	}
 	storage_list_ahead(history->dir, &unknown);
-	while (days->count && !path_is_remote(days->items[0]) && started < ARRAY_LENGTH(others) &&
-	       pthread_create(&others[started], NULL, reader_run, &reading) == 0)
+	while (days->count && !path_is_remote(days->items[0]) && started < countof(others) &&
+	       pthread_create(&others[started], nullptr, reader_run, &reading) == 0)
 		started++;
 	(void)reader_run(&reading);
 	while (started > 0)
-		pthread_join(others[--started], NULL);
+		pthread_join(others[--started], nullptr);
 	return reading.outlines;
 }
 
@@ -143,10 +143,10 @@ void spans_record(const struct archive_history *history, bool anew)
 {
 	_cleanup_(names_clear) struct names days = {0};
 	_cleanup_strbuf_ struct strbuf lines = {0};
-	if (!path_is_remote(history->dir) || archive_history_days(history, &days, NULL) || days.count < 3)
+	if (!path_is_remote(history->dir) || archive_history_days(history, &days, nullptr) || days.count < 3)
 		return;
 	_cleanup_free_ char *before = record_read(history);
-	_cleanup_free_ struct outline *outlines = days_outline(history, &days, anew ? NULL : before);
+	_cleanup_free_ struct outline *outlines = days_outline(history, &days, anew ? nullptr : before);
 	strbuf_add(&lines, "");
 	for (size_t i = 0; i < days.count; i++) {
 		if (outlines[i].file && i + 1 < days.count)
@@ -155,8 +155,8 @@ void spans_record(const struct archive_history *history, bool anew)
 				    outlines[i].file);
 		free(outlines[i].file);
 	}
-	if (!str_equal(lines.text, before) && storage_check(NULL) == 0)
-		(void)archive_put_text(history->dir, HISTORY_DAYS, lines.text, NULL);
+	if (!str_equal(lines.text, before) && storage_check(nullptr) == 0)
+		(void)archive_put_text(history->dir, HISTORY_DAYS, lines.text, nullptr);
 }
 
 /* --- Runs of pieces without a gap --- */
@@ -176,7 +176,7 @@ static void backup_find(struct survey *survey, const struct gtid_set *before)
 {
 	const struct archive_history *history = survey->history;
 	for (; survey->backup < history->backup_count; survey->backup++) {
-		_cleanup_gtid_ struct gtid_set *position = archive_backup_position(history, history->backups[survey->backup], NULL);
+		_cleanup_gtid_ struct gtid_set *position = archive_backup_position(history, history->backups[survey->backup], nullptr);
 		if (position && (!before || gtid_set_reaches(position, before)))
 			return;
 	}
@@ -208,7 +208,7 @@ static bool run_add(struct survey *survey, const struct piece_file *first, const
 {
 	if (first->name.number > survey->last.number + 1) {
 		_cleanup_(piece_close) struct opened_piece opened = {0};
-		if (piece_open(first, false, &opened, NULL)) {
+		if (piece_open(first, false, &opened, nullptr)) {
 			refusal_note(survey, first);
 			return false;
 		}
@@ -247,7 +247,7 @@ int spans_find(const struct archive_history *history, struct span **ret, size_t 
 {
 	struct survey survey = {.history = history};
 	archive_backups_fetch_ahead(history);
-	backup_find(&survey, NULL);
+	backup_find(&survey, nullptr);
 	if ((history->backup_count && days_survey(&survey, err)) || storage_check(err)) {
 		free(survey.spans);
 		return -1;

@@ -52,7 +52,7 @@ char *backup_count_path(const struct context *ctx)
 
 uint64_t backup_counted(const char *count_path)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error ignored;
 	uint64_t count = 0;
 	const char *at;
@@ -64,10 +64,10 @@ uint64_t backup_counted(const char *count_path)
 /* What the channel has left behind the number of bytes: a sum, or a position. NULL: nothing. */
 static char *counted_word(const char *count_path)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error ignored;
-	const char *blank = file_read(count_path, BACKUP_END_MAX, &text, &ignored) == 0 && text ? strchr(text, ' ') : NULL;
-	return blank && blank[1] ? str_dup(blank + 1) : NULL;
+	const char *blank = file_read(count_path, BACKUP_END_MAX, &text, &ignored) == 0 && text ? strchr(text, ' ') : nullptr;
+	return blank && blank[1] ? str_dup(blank + 1) : nullptr;
 }
 
 static int line_write(int output, const char *line, bool compressed, struct error *err)
@@ -90,14 +90,14 @@ static struct gtid_set *backup_files(struct context *ctx, const struct backup_or
 	const struct peer_facts *donor = order->donor;
 	if (!order->here && !donor->series) {
 		error_set(err, OCF_ERR_GENERIC, "the server of %.200s is busy, and has not said its version: try again", donor->name);
-		return NULL;
+		return nullptr;
 	}
 	if (!order->here && donor->series != ctx->series) {
 		error_set(err, OCF_ERR_GENERIC, "the server of %.200s is of another version than this node's: run it there", donor->name);
-		return NULL;
+		return nullptr;
 	}
 	if (copy_check(ctx, donor, COPY_FILES, err))
-		return NULL;
+		return nullptr;
 	return order->here ? files_read(ctx, note_path(ctx, NOTE_BACKUP_NOTES_DIR), writer, err) : files_fetch(ctx, donor, writer, err);
 }
 
@@ -105,7 +105,7 @@ static struct gtid_set *backup_files(struct context *ctx, const struct backup_or
 static int seal(int output, bool compressed, const char *count, const char *position, struct error *err)
 {
 	_cleanup_free_ char *sum = counted_word(count),
-			    *end = sum ? backup_end_format(sum, compressed ? backup_counted(count) : 0, position) : NULL;
+			    *end = sum ? backup_end_format(sum, compressed ? backup_counted(count) : 0, position) : nullptr;
 	return end ? line_write(output, end, compressed, err)
 		   : error_set(err, OCF_ERR_GENERIC, "%s did not report the checksum of the backup", CHANNEL_PROGRAM);
 }
@@ -114,7 +114,7 @@ static int make(struct context *ctx, const struct backup_order *order, const str
 {
 	_cleanup_free_ char *line = backup_format(about), *count = backup_count_path(ctx),
 			    *rate = str_printf("%llu", (unsigned long long)order->rate);
-	char *const to[] = {(char *)CHANNEL_PROGRAM, (char *)"pack", line, (char *)SILENT_S, rate, count, NULL};
+	char *const to[] = {(char *)CHANNEL_PROGRAM, (char *)"pack", line, (char *)SILENT_S, rate, count, nullptr};
 	struct proc_helper writer = {.argv = to, .input = -1, .output = order->output};
 	_cleanup_(rate_watch_clear) struct rate_watch watch = {.ctx = ctx, .donor = order->donor};
 	if (order->rate)
@@ -134,7 +134,7 @@ static int make(struct context *ctx, const struct backup_order *order, const str
 enum backup_form backup_form_choose(const struct context *ctx)
 {
 	enum gtid_flavour flavour = ctx->dialect->from.flavour;
-	bool dumps = flavour == GTID_FLAVOUR_MYSQL && !copy_programs_find(flavour, NULL) && dump_possible(ctx, NULL) == 0;
+	bool dumps = flavour == GTID_FLAVOUR_MYSQL && !copy_programs_find(flavour, nullptr) && dump_possible(ctx, nullptr) == 0;
 	return ctx->dialect->has_clone || dumps ? BACKUP_TREE : BACKUP_STREAM;
 }
 
@@ -213,10 +213,11 @@ static int extract(const struct context *ctx, const struct backup *about, int in
 {
 	_cleanup_free_ char *line = backup_format(about), *count = backup_count_path(ctx),
 			    *parallel = str_printf("--parallel=%u", copy_threads());
-	char *const from[] = {(char *)CHANNEL_PROGRAM, (char *)"unpack", line, (char *)(storage_waits() ? SILENT_STORE_S : SILENT_S), count, NULL};
-	char *const stream[] = {programs ? (char *)programs->extract : NULL, (char *)"-x", parallel, (char *)"-C", (char *)dir, NULL};
-	char *const tree[] = {(char *)"/bin/tar", (char *)"-x", (char *)"--no-same-owner", (char *)"-C", (char *)dir, NULL};
-	char *const none[] = {(char *)"/usr/bin/wc", (char *)"-c", NULL};
+	char *const from[] = {
+	    (char *)CHANNEL_PROGRAM, (char *)"unpack", line, (char *)(storage_waits() ? SILENT_STORE_S : SILENT_S), count, nullptr};
+	char *const stream[] = {programs ? (char *)programs->extract : nullptr, (char *)"-x", parallel, (char *)"-C", (char *)dir, nullptr};
+	char *const tree[] = {(char *)"/bin/tar", (char *)"-x", (char *)"--no-same-owner", (char *)"-C", (char *)dir, nullptr};
+	char *const none[] = {(char *)"/usr/bin/wc", (char *)"-c", nullptr};
 	const struct proc_helper reader = {.argv = from, .input = input},
 				 writer = {.argv = !dir ? none : programs ? stream : tree, .input = -1, .uid = uid, .gid = gid};
 	int rc = proc_help_pipe(&reader, &writer, clock_now_ms() + COPY_DEADLINE_MS, err);
@@ -225,7 +226,7 @@ static int extract(const struct context *ctx, const struct backup *about, int in
 
 int backup_check(const struct context *ctx, const struct backup *about, int input, struct error *err)
 {
-	int rc = extract(ctx, about, input, NULL, NULL, 0, 0, err);
+	int rc = extract(ctx, about, input, nullptr, nullptr, 0, 0, err);
 	note_remove(ctx, NOTE_BACKUP_COUNT);
 	return rc;
 }
@@ -233,22 +234,22 @@ int backup_check(const struct context *ctx, const struct backup *about, int inpu
 struct gtid_set *backup_unpack(struct context *ctx, const struct backup *about, int input, const char *dir, struct error *err)
 {
 	_cleanup_free_ char *count = backup_count_path(ctx);
-	const struct copy_programs *programs = NULL;
+	const struct copy_programs *programs = nullptr;
 	uid_t uid;
 	gid_t gid;
 	if ((about->form == BACKUP_STREAM && !(programs = copy_programs_find(ctx->dialect->from.flavour, err))) ||
 	    account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err))
-		return NULL;
+		return nullptr;
 	int rc = extract(ctx, about, input, dir, programs, uid, gid, err);
 	_cleanup_free_ char *named = counted_word(count);
-	(void)file_remove(count, NULL);
+	(void)file_remove(count, nullptr);
 	_cleanup_gtid_ struct gtid_set *wanted = gtid_set_parse(ctx->dialect->from.flavour, named);
-	struct gtid_set *set = rc ? NULL : files_finish(ctx, dir, programs, uid, gid, err);
+	struct gtid_set *set = rc ? nullptr : files_finish(ctx, dir, programs, uid, gid, err);
 	if (!set || gtid_set_compare(set, wanted) == GTID_EQUAL)
 		return set;
 	gtid_set_free(set);
 	error_set(err, OCF_ERR_GENERIC, "the backup was altered: its data are not of the position that it names");
-	return NULL;
+	return nullptr;
 }
 
 int backup_prepare(struct context *ctx, backup_maker *maker, void *data, struct error *err)

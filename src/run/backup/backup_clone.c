@@ -41,15 +41,15 @@ static int clone_run(struct context *ctx, const struct peer_facts *donor, const 
 			    *limit = str_printf("%llu", (unsigned long long)rate);
 	uint64_t answer_ms = ctx->answer_ms;
 	if (copy_check(ctx, donor, COPY_CLONE, err) || copy_check(ctx, donor, COPY_BESIDE, err) ||
-	    context_do(ctx, STATEMENT_CLONE_RATE, err, "rate", limit, NULL) ||
-	    context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, NULL))
+	    context_do(ctx, STATEMENT_CLONE_RATE, err, "rate", limit, nullptr) ||
+	    context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, nullptr))
 		return -1;
 	const char *tls = clone_tls_prepare(ctx, donor, err);
 	if (!tls)
 		return -1;
 	ctx->answer_ms = COPY_DEADLINE_MS;
 	int rc = context_do(ctx, STATEMENT_CLONE_BESIDE, err, "user", account->user, "host", donor->address, "port", port, "password",
-			    account->password, "directory", data, "tls", tls, NULL);
+			    account->password, "directory", data, "tls", tls, nullptr);
 	ctx->answer_ms = answer_ms;
 	return rc;
 }
@@ -73,7 +73,7 @@ static int copy_start(struct copy *copy, const char *statements, struct error *e
 	_cleanup_free_ char *files = str_printf("--secure-file-priv=%s", copy->scratch.dir), *first = str_printf("--init-file=%s", file);
 	return file_write(file, statements, 0644, err)
 		   ? -1
-		   : scratch_server_run(&copy->scratch, (const char *[]){files, first, "--skip-log-bin", NULL}, NULL, NULL, err);
+		   : scratch_server_run(&copy->scratch, (const char *[]){files, first, "--skip-log-bin", nullptr}, nullptr, nullptr, err);
 }
 
 /* Once its server listens. */
@@ -82,7 +82,7 @@ static int copy_load(void *data, const struct proc *server, struct error *err)
 	struct copy *copy = data;
 	struct context scratch = *copy->scratch.ctx;
 	struct error not_yet;
-	scratch.sql = NULL;
+	scratch.sql = nullptr;
 	scratch.config.socket = copy->scratch.socket;
 	if (copy->loaded || context_connect(&scratch, clock_now_ms() + 5000, &not_yet) != SQL_OK)
 		return 0;
@@ -102,16 +102,13 @@ static uint64_t keyring_bytes(const struct copy *copy)
 /* Without CLONE: a new data directory, into which a dump is loaded. */
 static int dump_run(struct copy *copy, struct error *err)
 {
-	static const char *const making[] = {"--initialize-insecure",
-					     "--skip-log-bin",
-					     "--super-read-only=OFF",
-					     "--read-only=OFF",
-					     "--autocommit=ON",
-					     "--loose-validate-password=OFF", /* a policy would refuse root's empty first password */
-					     "--default-time-zone=SYSTEM",
-					     NULL};
-	static const char *const loading[] = {"--skip-log-bin", "--default-time-zone=SYSTEM", NULL};
-	if (copy_check(copy->scratch.ctx, copy->donor, COPY_STATEMENTS, err) || scratch_server_run(&copy->scratch, making, NULL, NULL, err))
+	static const char *const making[] = {
+	    "--initialize-insecure",	     "--skip-log-bin", "--super-read-only=OFF", "--read-only=OFF", "--autocommit=ON",
+	    "--loose-validate-password=OFF", /* a policy would refuse root's empty first password */
+	    "--default-time-zone=SYSTEM",    nullptr};
+	static const char *const loading[] = {"--skip-log-bin", "--default-time-zone=SYSTEM", nullptr};
+	if (copy_check(copy->scratch.ctx, copy->donor, COPY_STATEMENTS, err) ||
+	    scratch_server_run(&copy->scratch, making, nullptr, nullptr, err))
 		return -1;
 	uint64_t before = keyring_bytes(copy);
 	if (scratch_server_run(&copy->scratch, loading, copy_load, copy, err))
@@ -126,7 +123,7 @@ static int backup_tree_pack(const char *data, const struct proc_helper *writer, 
 {
 	char *const from[] = {
 	    (char *)"/bin/tar", (char *)"-c", (char *)"--exclude=./auto.cnf", (char *)"--exclude=./*.pem", (char *)"-C", (char *)data,
-	    (char *)".",	NULL};
+	    (char *)".",	nullptr};
 	const struct proc_helper reader = {.argv = from, .input = -1, .uid = uid, .gid = gid};
 	return proc_help_pipe(&reader, writer, clock_now_ms() + COPY_DEADLINE_MS, err);
 }
@@ -139,15 +136,15 @@ static struct gtid_set *clone_in(struct copy *copy, uint64_t rate, const struct 
 	_cleanup_free_ char *statements =
 	    statement_render(dialect_statement(ctx->dialect, STATEMENT_NOTE_POSITION), &file, 1, quote, ctx->sql);
 	if (ctx->dialect->has_clone ? clone_run(ctx, copy->donor, copy->scratch.data, rate, err) : dump_run(copy, err))
-		return NULL;
+		return nullptr;
 	context_disconnect(ctx);
 	if (copy_start(copy, statements, err))
-		return NULL;
-	struct gtid_set *position = files_finish(ctx, copy->scratch.data, NULL, copy->scratch.uid, copy->scratch.gid, err);
+		return nullptr;
+	struct gtid_set *position = files_finish(ctx, copy->scratch.data, nullptr, copy->scratch.uid, copy->scratch.gid, err);
 	if (!position || backup_tree_pack(copy->scratch.data, writer, copy->scratch.uid, copy->scratch.gid, err) == 0)
 		return position;
 	gtid_set_free(position);
-	return NULL;
+	return nullptr;
 }
 
 struct gtid_set *backup_clone(struct context *ctx, const struct peer_facts *donor, const char *place, uint64_t rate,
@@ -157,11 +154,12 @@ struct gtid_set *backup_clone(struct context *ctx, const struct peer_facts *dono
 	gid_t gid;
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) ||
 	    dir_make(note_path(ctx, NOTE_BACKUP_SERVER_DIR), 0700, uid, gid, err))
-		return NULL;
-	_cleanup_free_ char *dir = backup_place_make(ctx, place, uid, gid, err), *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : NULL,
+		return nullptr;
+	_cleanup_free_ char *dir = backup_place_make(ctx, place, uid, gid, err),
+			    *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : nullptr,
 			    *socket = str_printf("%s/socket", note_path(ctx, NOTE_BACKUP_SERVER_DIR));
 	struct copy copy = {.scratch = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid}, .donor = donor};
-	struct gtid_set *position = dir ? clone_in(&copy, rate, writer, err) : NULL;
-	(void)backup_place_remove(ctx, NULL);
+	struct gtid_set *position = dir ? clone_in(&copy, rate, writer, err) : nullptr;
+	(void)backup_place_remove(ctx, nullptr);
 	return position;
 }

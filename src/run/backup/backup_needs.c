@@ -17,7 +17,7 @@ char *keys_place(struct context *ctx)
 	_cleanup_(keyring_clear) struct keyring keyring = {0};
 	struct error ignored;
 	if (server_options(ctx, &options, &ignored) || keyring_find(ctx, &options, &keyring, &ignored))
-		return NULL;
+		return nullptr;
 	const char *file = keyring.file ? keyring.file : user_options_get(&options, "file_key_management_filename");
 	return str_dup(!file && keyring.remote ? "key-server" : file);
 }
@@ -27,7 +27,7 @@ static char *key_file(struct context *ctx)
 {
 	if (note_age_ms(ctx, NOTE_KEY_FILE) >= note_age_ms(ctx, NOTE_LAUNCHED)) {
 		_cleanup_free_ char *place = keys_place(ctx);
-		(void)note_set(ctx, NOTE_KEY_FILE, place ? place : "", NULL);
+		(void)note_set(ctx, NOTE_KEY_FILE, place ? place : "", nullptr);
 	}
 	return note_get(ctx, NOTE_KEY_FILE);
 }
@@ -47,9 +47,9 @@ void keys_watch(struct context *ctx)
 		    str_printf("%sits encryption keys have changed, and no backup has them. Renew your copy of %.300s", size, file);
 		str_plain(text, '?');
 		log_warning("%s", text + strlen(size));
-		(void)note_set(ctx, NOTE_KEYS, text, NULL);
+		(void)note_set(ctx, NOTE_KEYS, text, nullptr);
 	} else if (note_age_ms(ctx, NOTE_KEYS) > SAID_MS) {
-		(void)note_set(ctx, NOTE_KEYS, size, NULL);
+		(void)note_set(ctx, NOTE_KEYS, size, nullptr);
 	}
 }
 
@@ -67,7 +67,7 @@ static void releases_watch(const struct context *ctx, const struct facts *facts)
 	if (unable)
 		note_remove(ctx, NOTE_ALL_DECOMPRESS);
 	else if (able >= ctx->config.instance.clone_max && note_exists(ctx, NOTE_ALL_DECOMPRESS) == PRESENCE_NO)
-		(void)note_set(ctx, NOTE_ALL_DECOMPRESS, "", NULL);
+		(void)note_set(ctx, NOTE_ALL_DECOMPRESS, "", nullptr);
 }
 
 void backup_needs_tend(struct context *ctx, const struct facts *facts)

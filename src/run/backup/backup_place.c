@@ -26,10 +26,10 @@ enum {
 
 static int copy_remove(const struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *name = str_printf(NAME, ctx->config.instance.resource), *above = NULL;
+	_cleanup_free_ char *name = str_printf(NAME, ctx->config.instance.resource), *above = nullptr;
 	if (note_read(ctx, NOTE_BACKUP_PLACE, &above, err))
 		return -1;
-	_cleanup_free_ char *dir = above ? str_printf("%s/%s", above, name) : NULL;
+	_cleanup_free_ char *dir = above ? str_printf("%s/%s", above, name) : nullptr;
 	return dir && path_exists(dir) != PRESENCE_NO ? tree_remove(above, name, err) : 0;
 }
 
@@ -41,14 +41,14 @@ int backup_place_remove(const struct context *ctx, struct error *err)
 uint64_t backup_place_bytes(const struct context *ctx)
 {
 	_cleanup_free_ char *above = note_get(ctx, NOTE_BACKUP_PLACE),
-			    *dir = above ? str_printf("%s/" NAME, above, ctx->config.instance.resource) : NULL;
+			    *dir = above ? str_printf("%s/" NAME, above, ctx->config.instance.resource) : nullptr;
 	return dir ? tree_bytes(dir) : 0;
 }
 
 uint64_t tree_bytes(const char *dir)
 {
-	char *const roots[] = {(char *)dir, NULL};
-	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
+	char *const roots[] = {(char *)dir, nullptr};
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, nullptr);
 	uint64_t bytes = 0;
 	if (!tree)
 		return 0;
@@ -71,26 +71,26 @@ static void sweep(void *data)
 	int lock = -1;
 	(void)kernel_close_range(3, INT_MAX);
 	(void)proc_wait_dead(&sweeper->backup, clock_now_ms() + COPY_DEADLINE_MS);
-	if (note_exists(ctx, NOTE_BACKUP_PLACE) == PRESENCE_NO || proc_lock(note_path(ctx, NOTE_BACKUP_LOCK), &lock, NULL))
+	if (note_exists(ctx, NOTE_BACKUP_PLACE) == PRESENCE_NO || proc_lock(note_path(ctx, NOTE_BACKUP_LOCK), &lock, nullptr))
 		return;
 	for (int quiet = 0, all = 0; quiet < SWEEPS && all < 100 * SWEEPS; all++, clock_pause_ms(SWEEP_MS))
-		quiet = copy_remove(ctx, NULL) ? 0 : quiet + 1;
+		quiet = copy_remove(ctx, nullptr) ? 0 : quiet + 1;
 }
 
 char *backup_place_make(const struct context *ctx, const char *place, uid_t uid, gid_t gid, struct error *err)
 {
-	_cleanup_free_ char *above = realpath(place, NULL),
-			    *dir = above ? str_printf("%s/" NAME, above, ctx->config.instance.resource) : NULL;
+	_cleanup_free_ char *above = realpath(place, nullptr),
+			    *dir = above ? str_printf("%s/" NAME, above, ctx->config.instance.resource) : nullptr;
 	struct sweeper sweeper = {.ctx = ctx};
 	if (!dir) {
 		error_set(err, OCF_ERR_ARGS, "there is no directory %s", place);
-		return NULL;
+		return nullptr;
 	}
 	if (copy_remove(ctx, err))
 		log_warning("the copy of an earlier backup stays: %s", err->sentence);
 	if (store_write_durably(ctx, note_path(ctx, NOTE_BACKUP_PLACE), above, err) || copy_remove(ctx, err) ||
 	    proc_of_pid(getpid(), &sweeper.backup, err) || proc_later(sweep, &sweeper, err))
-		return NULL;
+		return nullptr;
 	if (dir_make(dir, 0700, uid, gid, err) == 0) {
 		dir_label_copy(dir, ctx->config.datadir);
 		return str_dup(dir);
@@ -99,5 +99,5 @@ char *backup_place_make(const struct context *ctx, const char *place, uid_t uid,
 	    err,
 	    "the server needs a directory of its own beside the file, which NFS with root_squash does not give. From a local directory "
 	    "with room for the data, run `umask 077; systole backup - > FILE`");
-	return NULL;
+	return nullptr;
 }

@@ -8,10 +8,10 @@
 
 int backup_size_estimate(const char *datadir, uint64_t innodb, uint64_t *ret_bytes, struct error *err)
 {
-	char *const roots[] = {(char *)datadir, NULL};
-	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+	char *const roots[] = {(char *)datadir, nullptr};
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, nullptr);
 	uint64_t own_innodb = 0, others = 0;
-	for (FTSENT *entry = tree ? fts_read(tree) : NULL; entry; entry = fts_read(tree)) {
+	for (FTSENT *entry = tree ? fts_read(tree) : nullptr; entry; entry = fts_read(tree)) {
 		const char *name = entry->fts_name, *suffix = strrchr(name, '.');
 		if (entry->fts_level > 0 && *name == '.') /* copies, and data that was set aside */
 			(void)fts_set(tree, entry, FTS_SKIP);

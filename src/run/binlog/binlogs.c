@@ -28,8 +28,8 @@ enum {
 char *binlogs_directory(const struct context *ctx)
 {
 	_cleanup_free_ char *list = store_read(ctx->binlog_list_file, 4096);
-	const char *slash = list && *list == '/' ? strrchr(list, '/') : NULL;
-	return slash && slash != list ? str_ndup(list, (size_t)(slash - list)) : NULL;
+	const char *slash = list && *list == '/' ? strrchr(list, '/') : nullptr;
+	return slash && slash != list ? str_ndup(list, (size_t)(slash - list)) : nullptr;
 }
 
 /* "": it never purges any. NULL: not known. A server that somebody else has started is taken to have the options that the file has now. */
@@ -37,19 +37,19 @@ static char *expiry_wanted(struct context *ctx)
 {
 	struct user_options options = {0};
 	struct error ignored;
-	char *text = NULL;
+	char *text = nullptr;
 	if (file_read(ctx->expiry_file, 64, &text, &ignored) || text)
 		return text;
 	if (server_options(ctx, &options, &ignored) == 0)
 		binlogs_note(ctx, &options);
 	user_options_clear(&options);
-	return file_read(ctx->expiry_file, 64, &text, &ignored) ? NULL : text;
+	return file_read(ctx->expiry_file, 64, &text, &ignored) ? nullptr : text;
 }
 
 /* Files that are purged meanwhile are no longer there. */
 static void files_observe(const char *list, const char *directory, struct binlog_facts *ret)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error ignored;
 	bool first = true;
 	if (!list || !directory || file_read(list, BINLOG_INDEX_MAX, &text, &ignored) || !text)
@@ -78,7 +78,7 @@ static struct binlog_facts look(struct context *ctx)
 	struct error ignored;
 	_cleanup_free_ char *wanted = expiry_wanted(ctx);
 	facts.wanted = wanted ? tri_of(*wanted) : TRI_UNKNOWN;
-	if (facts.wanted != TRI_YES || context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &ctx->last, NULL) != SQL_OK)
+	if (facts.wanted != TRI_YES || context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &ctx->last, nullptr) != SQL_OK)
 		return facts;
 	const char *expiry = sql_value(&rows, 0, "expiry");
 	facts.expire = expiry ? tri_of(strcmp(expiry, "0") != 0) : TRI_UNKNOWN;
@@ -106,7 +106,7 @@ void binlogs_expire(struct context *ctx, bool expire, const char *reason)
 	ctx->binlogs = (struct binlog_facts){0};
 	if (!wanted || !*wanted)
 		return;
-	if (context_do(ctx, STATEMENT_SET_BINLOG_EXPIRY, &err, "value", expire ? wanted : "0", NULL) == 0)
+	if (context_do(ctx, STATEMENT_SET_BINLOG_EXPIRY, &err, "value", expire ? wanted : "0", nullptr) == 0)
 		log_info("%s", reason);
 	else
 		log_warning("the expiry of binary logs cannot be set: %s", err.sentence);
@@ -122,7 +122,7 @@ static int purge(void *data)
 	worker_enter(ctx, WORKER_PURGE);
 	ctx->answer_ms = PURGE_MS;
 	ctx->deadline_ms = clock_now_ms() + PURGE_MS;
-	if (context_connect(ctx, ctx->deadline_ms, &err) != SQL_OK || context_do(ctx, STATEMENT_PURGE_BINLOGS, &err, NULL))
+	if (context_connect(ctx, ctx->deadline_ms, &err) != SQL_OK || context_do(ctx, STATEMENT_PURGE_BINLOGS, &err, nullptr))
 		log_warning(NOT_PURGED, err.sentence);
 	context_disconnect(ctx);
 	return 0;

@@ -26,7 +26,7 @@ static bool session_is_barrier(const struct context *ctx, const struct sql_rows 
 	const char *user = sql_value(sessions, row, "user"), *administrator = ctx->credentials.administration.user;
 	if (!str_equal(user, administrator ? administrator : "root") && !str_equal(user, ctx->credentials.replication.user))
 		return false;
-	for (size_t i = 0; i < ARRAY_LENGTH(barriers); i++)
+	for (size_t i = 0; i < countof(barriers); i++)
 		if (str_starts(sql_value(sessions, row, "info"), barriers[i]))
 			return true;
 	return false;
@@ -46,7 +46,7 @@ static bool session_is_held_up(const struct context *ctx, const struct sql_rows 
 static uint64_t clone_bytes(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (!ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CLONE_SENT, &rows, &ctx->last, NULL) != SQL_OK)
+	if (!ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CLONE_SENT, &rows, &ctx->last, nullptr) != SQL_OK)
 		return 0;
 	return number_or(sql_value(&rows, 0, "bytes"), 0);
 }
@@ -55,7 +55,7 @@ static bool copy_is_held_up(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows sessions = {0};
 	bool clones = false;
-	if (context_query(ctx, ctx->sql, STATEMENT_OTHER_SESSIONS, &sessions, &ctx->last, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_OTHER_SESSIONS, &sessions, &ctx->last, nullptr) != SQL_OK)
 		return false;
 	for (size_t i = 0; i < sessions.rows; i++) {
 		if (session_is_held_up(ctx, &sessions, i))
@@ -102,7 +102,7 @@ static bool session_may_commit(const struct context *ctx, const struct sql_rows 
 static int committers_disconnect(struct context *ctx, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows sessions = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_OTHER_SESSIONS, &sessions, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_OTHER_SESSIONS, &sessions, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < sessions.rows; i++) {
 		const char *id = sql_value(&sessions, i, "id");
@@ -111,7 +111,7 @@ static int committers_disconnect(struct context *ctx, struct error *err)
 		/* The socket of such a session belongs to its plugin, as with MySQL's X protocol. */
 		if (!id || str_starts(sql_value(&sessions, i, "info"), "PLUGIN"))
 			return error_set(err, OCF_ERR_GENERIC, "a session of a plugin may wait for a commit, and cannot be disconnected");
-		enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", id, NULL);
+		enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", id, nullptr);
 		bool has_left = outcome == SQL_REFUSED && sql_errno(ctx->sql) == NO_SUCH_SESSION;
 		if (outcome != SQL_OK && !has_left)
 			return -1;
@@ -123,7 +123,7 @@ static int committers_disconnect(struct context *ctx, struct error *err)
 static int position_acknowledge(struct context *ctx, const char *path, uint32_t position, uint32_t server_id, struct error *err)
 {
 	if ((!context_as_root(ctx) && context_connect(ctx, clock_now_ms() + ANSWER_MS, err) != SQL_OK) ||
-	    context_do(ctx, STATEMENT_AS_ACKNOWLEDGER, err, NULL))
+	    context_do(ctx, STATEMENT_AS_ACKNOWLEDGER, err, nullptr))
 		return -1;
 	bool is_taken = sql_request_binlog(ctx->sql, strrchr(path, '/') + 1, position, server_id, clock_now_ms() + ANSWER_MS);
 	context_disconnect(ctx);
@@ -139,7 +139,7 @@ int held_copy_free(struct context *ctx, const struct facts *facts, struct error 
 	ctx->copy_held_up = TRI_NO; /* once an action, also if it fails */
 	ctx->marked = TRI_UNKNOWN;  /* an earlier marker proves nothing of these commits */
 	char **paths = binlogs_listed(ctx, 1, false, err);
-	_cleanup_free_ char *path = paths ? str_dup(paths[0]) : NULL;
+	_cleanup_free_ char *path = paths ? str_dup(paths[0]) : nullptr;
 	argv_free(paths);
 	if (!path || !file_size(path, &end) || end > UINT32_MAX)
 		return error_set(err, OCF_ERR_GENERIC, "the end of the binary log is not known");

@@ -127,7 +127,7 @@ static void unfound_note(struct holder *holder, const struct error *why)
 	if (!why || !holder->unfound_since_ms)
 		holder->unfound_since_ms = why ? clock_now_ms() : 0;
 	else if (clock_now_ms() - holder->unfound_since_ms > UNFOUND_MS && note_exists(holder->ctx, NOTE_HOLD_FAILURE) == PRESENCE_NO)
-		(void)note_set(holder->ctx, NOTE_HOLD_FAILURE, why->sentence, NULL);
+		(void)note_set(holder->ctx, NOTE_HOLD_FAILURE, why->sentence, nullptr);
 }
 
 /* Releases the packets that were taken, after a sync. The server has written each transaction before it sent the acknowledgement, so a
@@ -148,7 +148,7 @@ static int packets_release(struct holder *holder, struct error *err)
 		log_warning("this server acknowledges nothing more: %s", err->sentence);
 		break;
 	case RELAY_SYNC_DONE:
-		unfound_note(holder, NULL);
+		unfound_note(holder, nullptr);
 		return net_queue_release(&holder->queue, err);
 	}
 	return 0;
@@ -167,7 +167,7 @@ static int holder_work(struct holder *holder, struct error *err)
 	const struct pollfd *server_end = &events[1];
 	while (worker_is_wanted(ctx, WORKER_HOLDER) && proc_state(&ctx->server) != PROC_DEAD) {
 		for (uint64_t end_ms = clock_now_ms() + WANTED_EVERY_MS; clock_left_ms(end_ms);) {
-			(void)poll(events, ARRAY_LENGTH(events), has_work(holder) ? AGAIN_MS : (int)clock_left_ms(end_ms));
+			(void)poll(events, countof(events), has_work(holder) ? AGAIN_MS : (int)clock_left_ms(end_ms));
 			if (server_end->revents)
 				return 0;
 			if (net_queue_take(&holder->queue, err) || (has_work(holder) && packets_release(holder, err)))
@@ -188,7 +188,7 @@ static int holder_main(void *data)
 		return 0;
 	if (!str_equal(before, err.sentence))
 		log_warning("acknowledgements cannot be held: %s", err.sentence);
-	(void)note_set(holder->ctx, NOTE_HOLD_FAILURE, err.sentence, NULL);
+	(void)note_set(holder->ctx, NOTE_HOLD_FAILURE, err.sentence, nullptr);
 	return -1;
 }
 
@@ -212,7 +212,7 @@ static int server_syncs_set(struct context *ctx, bool each_event, struct error *
 {
 	if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, err) != SQL_OK)
 		return -1;
-	return context_do(ctx, STATEMENT_SET_VARIABLE, err, "name", "sync_relay_log", "value", each_event ? "1" : "0", NULL);
+	return context_do(ctx, STATEMENT_SET_VARIABLE, err, "name", "sync_relay_log", "value", each_event ? "1" : "0", nullptr);
 }
 
 int holder_prepare_source(struct context *ctx, uint64_t port, struct error *err)
@@ -277,13 +277,13 @@ void holder_tend(struct context *ctx, const struct facts *facts)
 char *holder_trouble(const struct context *ctx)
 {
 	_cleanup_free_ char *failure = note_get(ctx, NOTE_HOLD_FAILURE);
-	return failure && holder_port(ctx) ? str_printf("systole-holder releases no acknowledgement, because %.300s", failure) : NULL;
+	return failure && holder_port(ctx) ? str_printf("systole-holder releases no acknowledgement, because %.300s", failure) : nullptr;
 }
 
 char *holder_absence(const struct context *ctx)
 {
 	_cleanup_free_ char *failure = note_get(ctx, NOTE_HOLD_FAILURE);
 	if (!failure || holder_port(ctx))
-		return NULL;
+		return nullptr;
 	return str_printf("commits are slow: this replica syncs each event, and not each group, because %.300s", failure);
 }

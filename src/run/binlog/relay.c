@@ -83,12 +83,12 @@ static void transaction_found(const struct binlog *binlog, void *data)
 static int files_list(struct context *ctx, struct scan *scan, struct error *err)
 {
 	struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_RELAY_LIST, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_RELAY_LIST, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	_cleanup_free_ char *list = log_index_running(ctx, sql_value(&rows, 0, "list"), NOTE_RELAY_LIST),
 			    *directory = str_dup(sql_value(&rows, 0, "directory"));
 	sql_rows_clear(&rows);
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	if (!list || !directory || file_read(list, LIST_MAX, &text, err))
 		return error_set(err, OCF_ERR_GENERIC, "the list of the relay log's files cannot be read");
 	for (char *line = text, *next; line && *line; line = next) {
@@ -210,7 +210,7 @@ static void part_note(const struct context *ctx, const struct scan *scan, const 
 	if (!scan->executed && !scan->too_many)
 		progress_write(ctx, scan, part);
 	else if (scan->applied_at && scan->applied_in == scan->binlog.file)
-		(void)note_set(ctx, NOTE_RELAY_LISTED, part, NULL);
+		(void)note_set(ctx, NOTE_RELAY_LISTED, part, nullptr);
 }
 
 static int time_is_up(const struct scan *scan, struct error *err)
@@ -314,11 +314,11 @@ bool relay_received(struct context *ctx, struct gtid_set **ret_received)
 		note_take(ctx->relay_file, &scan, progress_take);
 		rc = scan_files(ctx, &scan, clock_now_ms() + clock_left_ms(ctx->deadline_ms) / 2, &ctx->last);
 		gtid_set_free(ctx->relay_received);
-		ctx->relay_received = rc == 0 ? origins_set(&scan) : NULL;
-		str_set(&ctx->relay_state, rc == 0 ? state : NULL);
+		ctx->relay_received = rc == 0 ? origins_set(&scan) : nullptr;
+		str_set(&ctx->relay_state, rc == 0 ? state : nullptr);
 	}
 	scan_clear(&scan);
-	*ret_received = rc == 0 ? gtid_set_copy(ctx->relay_received) : NULL;
+	*ret_received = rc == 0 ? gtid_set_copy(ctx->relay_received) : nullptr;
 	return true;
 }
 
@@ -326,7 +326,7 @@ bool relay_received(struct context *ctx, struct gtid_set **ret_received)
 static int own_position(struct context *ctx, char **ret_file, char **ret_position, struct error *err)
 {
 	struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_REPLICA_STATUS, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_REPLICA_STATUS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	*ret_file = str_dup(sql_value(&rows, 0, ctx->dialect->relay_file));
 	*ret_position = str_dup(sql_value(&rows, 0, ctx->dialect->relay_position));
@@ -338,7 +338,7 @@ int relay_apply(struct context *ctx, const struct gtid_set *executed, struct err
 {
 	struct scan scan = {.executed = executed};
 	struct error why;
-	_cleanup_free_ char *file = NULL, *position = NULL;
+	_cleanup_free_ char *file = nullptr, *position = nullptr;
 	int rc = files_list(ctx, &scan, &why);
 	if (rc == 0) {
 		note_take(note_path(ctx, NOTE_RELAY_LISTED), &scan, applied_take);
@@ -359,7 +359,7 @@ int relay_apply(struct context *ctx, const struct gtid_set *executed, struct err
 	if (str_empty(file) || str_empty(position))
 		return 0;
 	const char *name = strrchr(file, '/');
-	if (context_do(ctx, STATEMENT_RELAY_POSITION, err, "file", name ? name + 1 : file, "position", position, NULL))
+	if (context_do(ctx, STATEMENT_RELAY_POSITION, err, "file", name ? name + 1 : file, "position", position, nullptr))
 		return -1;
 	return 0;
 }

@@ -65,7 +65,7 @@ int relay_end_cut(struct context *ctx, struct error *err)
 	char **last = binlogs_in_list(ctx, files.relay_index, 1, err);
 	int rc = last ? 0 : -1;
 	if (last && last[0])
-		rc = unwritten_cut(ctx, last[0], NULL, err);
+		rc = unwritten_cut(ctx, last[0], nullptr, err);
 	argv_free(last);
 	close(lock);
 	return rc;
@@ -91,7 +91,7 @@ static void progress_read(const struct context *ctx, const char *key, struct rel
 	_cleanup_free_ char *text = note_get(ctx, NOTE_RELAY_LISTED);
 	const char *at = str_starts(text, key) ? text + strlen(key) : "";
 	uint64_t numbers[3];
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++, at++)
+	for (size_t i = 0; i < countof(numbers); i++, at++)
 		if (!parse_digits(&at, &numbers[i]) || *at != ' ')
 			return;
 	listing->last_at = numbers[0];
@@ -113,17 +113,17 @@ static int sealed_cut(struct context *ctx, const char *path, bool may_cut, struc
 			return 0;
 		_cleanup_free_ char *note = str_printf("%s%llu %llu %llu ", key, (unsigned long long)listing.last_at,
 						       (unsigned long long)end->offset, (unsigned long long)end->source_end);
-		(void)note_set(ctx, NOTE_RELAY_LISTED, note, NULL);
+		(void)note_set(ctx, NOTE_RELAY_LISTED, note, nullptr);
 	}
 }
 
 int relay_end_cut_sealed(struct context *ctx, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	_cleanup_free_ char *index = log_index_running(ctx, sql_value(&rows, 0, "relay_list"), NOTE_RELAY_LIST);
-	char **paths = str_empty(index) ? NULL : binlogs_in_list(ctx, index, EMPTY_FILES_MAX, err);
+	char **paths = str_empty(index) ? nullptr : binlogs_in_list(ctx, index, EMPTY_FILES_MAX, err);
 	/* From the newest file back to the last one with transactions. A cut in an earlier one would make the applier skip some.
 	 * The server has the newest one open, so that is only looked at. */
 	int rc = 0;

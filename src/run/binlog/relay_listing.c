@@ -63,7 +63,7 @@ static char *quote(void *sql, const char *text)
 static uint64_t event_end(const struct context *ctx, const struct relay_listing *listing, uint64_t at)
 {
 	_cleanup_(file_unmap) struct file_map map = {0};
-	if (!at || ctx->dialect->from.flavour != GTID_FLAVOUR_MARIADB || file_map(listing->path, &map, NULL))
+	if (!at || ctx->dialect->from.flavour != GTID_FLAVOUR_MARIADB || file_map(listing->path, &map, nullptr))
 		return 0;
 	return encrypted_end(map.bytes, map.size, (size_t)at);
 }
@@ -95,7 +95,7 @@ int relay_listing_advance(struct context *ctx, struct relay_listing *listing, st
 	const struct statement_arg args[] = {
 	    {.name = "file", .text = name}, {.name = "position", .text = from}, {.name = "count", .text = most}};
 	_cleanup_free_ char *query =
-	    statement_render(dialect_statement(ctx->dialect, STATEMENT_RELAY_EVENTS), args, ARRAY_LENGTH(args), quote, ctx->sql);
+	    statement_render(dialect_statement(ctx->dialect, STATEMENT_RELAY_EVENTS), args, countof(args), quote, ctx->sql);
 	const uint64_t before = listing->last_at;
 	struct page page = {.listing = listing, .decrypts = before || ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL};
 	page.decrypted = passes_over;

@@ -20,7 +20,7 @@ static char **paths_listed(const struct context *ctx, const char *list, size_t f
 	if (list)
 		return binlogs_in_list(ctx, list, files, err);
 	error_set(err, OCF_ERR_GENERIC, "the server has not said where its relay log is");
-	return NULL;
+	return nullptr;
 }
 
 static int directory_sync(const char *path, struct error *err)
@@ -55,7 +55,7 @@ int relay_files_sync(const struct context *ctx, size_t files, struct error *err)
 bool relay_log_is_in_memory(const struct context *ctx)
 {
 	_cleanup_free_ char *list = note_get(ctx, NOTE_RELAY_LIST);
-	char **newest = paths_listed(ctx, list, 1, NULL);
+	char **newest = paths_listed(ctx, list, 1, nullptr);
 	bool is_in_memory = list && path_is_in_memory(dirname(list));
 	is_in_memory = is_in_memory || (newest && newest[0] && path_is_in_memory(newest[0]));
 	argv_free(newest);
@@ -65,7 +65,7 @@ bool relay_log_is_in_memory(const struct context *ctx)
 void relay_sync_failure_note(const struct context *ctx)
 {
 	_cleanup_free_ char *process = context_process(ctx);
-	(void)note_set(ctx, NOTE_SYNC_FAILED, process, NULL);
+	(void)note_set(ctx, NOTE_SYNC_FAILED, process, nullptr);
 }
 
 bool relay_sync_has_failed(const struct context *ctx)

@@ -17,13 +17,13 @@ static char *thread_error(const struct sql_rows *rows, const char *errno_column,
 {
 	uint64_t number = number_or(sql_value(rows, 0, errno_column), 0);
 	const char *text = sql_value(rows, 0, error_column);
-	return number ? str_printf("error %llu: %s", (unsigned long long)number, text ? text : "") : NULL;
+	return number ? str_printf("error %llu: %s", (unsigned long long)number, text ? text : "") : nullptr;
 }
 
 /* Skips the positions in front of a worker's error: "Worker 1 failed executing transaction ... end_log_pos 912; ". */
 static const char *worker_error_cause(const char *error)
 {
-	const char *end = str_starts(error, "Worker ") ? strstr(error, "; ") : NULL;
+	const char *end = str_starts(error, "Worker ") ? strstr(error, "; ") : nullptr;
 	return end ? end + 2 : error;
 }
 
@@ -33,7 +33,7 @@ static char *applier_error_read(struct context *ctx, const struct sql_rows *rows
 	const struct dialect *d = ctx->dialect;
 	_cleanup_free_ char *error = thread_error(rows, d->applier_errno, d->applier_error);
 	if (!error)
-		return NULL;
+		return nullptr;
 	/* MySQL's coordinator only says that a worker has failed. */
 	_cleanup_free_ char *cause = context_found(ctx, ctx->sql, STATEMENT_REPLAY_ERROR);
 	if (cause) {
@@ -77,7 +77,7 @@ static const char *origin_filter(const struct sql_rows *rows, const struct serve
 		return "IGNORE_SERVER_IDS";
 	if (ids_contain(sql_value(rows, 0, "Replicate_Ignore_Domain_Ids"), domain))
 		return "IGNORE_DOMAIN_IDS";
-	return !str_empty(only) && !ids_contain(only, domain) ? "DO_DOMAIN_IDS" : NULL;
+	return !str_empty(only) && !ids_contain(only, domain) ? "DO_DOMAIN_IDS" : nullptr;
 }
 
 /* What keeps this replica from taking over all that it receives, set while it runs. */
@@ -87,7 +87,7 @@ static char *filter_of(const struct sql_rows *rows, const struct server_facts *s
 	    "Replicate_Do_DB",	       "Replicate_Ignore_DB",	      "Replicate_Do_Table",   "Replicate_Ignore_Table",
 	    "Replicate_Wild_Do_Table", "Replicate_Wild_Ignore_Table", "Replicate_Rewrite_DB",
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(columns); i++) {
+	for (size_t i = 0; i < countof(columns); i++) {
 		const char *value = sql_value(rows, 0, columns[i]);
 		if (!str_empty(value))
 			return str_printf("%s = %.100s", columns[i], value);
@@ -107,14 +107,14 @@ static char *channels_of(const struct dialect *d, const struct sql_rows *rows)
 		for (; *name; name++)
 			strbuf_addn(&out, *name > ' ' && *name < 0x7f && *name != '=' ? name : "?", 1);
 	}
-	return out.length ? strbuf_take(&out) : NULL;
+	return out.length ? strbuf_take(&out) : nullptr;
 }
 
 void observe_replication(struct context *ctx, struct server_facts *server)
 {
 	const struct dialect *d = ctx->dialect;
 	struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_REPLICA_STATUS, &rows, &ctx->last, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_REPLICA_STATUS, &rows, &ctx->last, nullptr) != SQL_OK)
 		return;
 	server->channels = channels_of(d, &rows);
 	/* The one without a name comes first. */
@@ -146,7 +146,7 @@ void observe_replication(struct context *ctx, struct server_facts *server)
 			    tri_of(ctx->config.max_lag_ms > 0 && server->lag_s * 1000 > ctx->config.max_lag_ms + server->delay_s * 1000);
 		}
 	} else {
-		str_set(&server->filter, NULL);
+		str_set(&server->filter, nullptr);
 		server->drops = TRI_NO;
 		server->receiver = server->applier = THREAD_STOPPED;
 	}

@@ -26,20 +26,20 @@ int skipped_errant_from(struct context *ctx, const struct server_facts *server, 
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (dialect_statement(ctx->dialect, STATEMENT_EPOCH_BEGIN)) {
-		enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_EPOCH_BEGIN, &rows, err, NULL);
+		enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_EPOCH_BEGIN, &rows, err, nullptr);
 		if (outcome != SQL_OK && !sql_table_is_missing(ctx->sql, outcome))
 			return -1;
 	}
 	_cleanup_gtid_ struct gtid_set *begin = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "found"));
 	uint64_t first = gtid_set_sequence(begin, server->domain);
-	*ret = first && !sequence_own(begin, server) ? own_gtid(server, first + 1) : NULL;
+	*ret = first && !sequence_own(begin, server) ? own_gtid(server, first + 1) : nullptr;
 	return 0;
 }
 
 static void own_note(const struct context *ctx, const struct server_facts *server, enum note_id note)
 {
 	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)sequence_own(server->executed, server));
-	(void)note_set(ctx, note, number, NULL);
+	(void)note_set(ctx, note, number, nullptr);
 }
 
 void skipped_note_checked(const struct context *ctx, const struct server_facts *server)
@@ -123,8 +123,8 @@ static int passed_find(struct context *ctx, const struct server_facts *server, u
 	}
 	/* The applied position comes first, because the GTID state counts a marker before its row can be read. */
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, NULL);
-	_cleanup_gtid_ struct gtid_set *applied = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "position")), *from = NULL;
+	(void)context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, nullptr);
+	_cleanup_gtid_ struct gtid_set *applied = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "position")), *from = nullptr;
 	if (!applied || skipped_errant_from(ctx, server, &from, err))
 		return -1;
 	struct search search = {.server = server, .from = first_suspect(server, from, checked), .until = own};
@@ -158,7 +158,7 @@ enum tri skipped_observe(struct context *ctx, const struct facts *facts, struct 
 		note_remove(ctx, NOTE_SKIPPED);
 		return TRI_NO;
 	}
-	_cleanup_free_ char *noted = NULL;
+	_cleanup_free_ char *noted = nullptr;
 	int rc = note_read(ctx, NOTE_SKIPPED, &noted, &ctx->last);
 	uint64_t errant = number_or(noted, 0);
 	if (rc == 0 && !errant)

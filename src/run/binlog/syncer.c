@@ -38,10 +38,10 @@ void syncer_prepare(struct context *ctx)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error ignored;
 	if (ctx->sql)
-		(void)context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &ignored, NULL);
+		(void)context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &ignored, nullptr);
 	_cleanup_free_ char *list = log_index_running(ctx, sql_value(&rows, 0, "relay_list"), NOTE_RELAY_LIST);
 	if (!str_empty(list))
-		(void)note_set(ctx, NOTE_RELAY_LIST, list, NULL);
+		(void)note_set(ctx, NOTE_RELAY_LIST, list, nullptr);
 }
 
 void syncer_note(const struct context *ctx, const struct server_facts *server)
@@ -52,7 +52,7 @@ void syncer_note(const struct context *ctx, const struct server_facts *server)
 	if (gtid_set_empty(held))
 		return;
 	if (now && !str_equal(now, before) && (before || note_exists(ctx, NOTE_HAD) == PRESENCE_YES))
-		(void)note_set(ctx, NOTE_HOLDING, now, NULL);
+		(void)note_set(ctx, NOTE_HOLDING, now, nullptr);
 }
 
 static int position_keep(const struct context *ctx, const char *position, struct error *err)
@@ -89,7 +89,7 @@ static void end_attest(const struct context *ctx)
 	if (relay_files_sync(ctx, RELAY_FILES_ALL, &err) || file_sync(".", &err))
 		log_warning("the end of the relay log may be lost: %s", err.sentence);
 	else if (path_same(".", directory) == PRESENCE_YES)
-		(void)note_set(ctx, NOTE_SYNCED, process, NULL);
+		(void)note_set(ctx, NOTE_SYNCED, process, nullptr);
 }
 
 /* Waits for the end of the server, and meanwhile starts its holder again as soon as that dies. A holder ends with its server. */
@@ -102,7 +102,7 @@ static bool server_ends_before(struct context *ctx, uint64_t end_ms)
 		if (!holder.pid)
 			break;
 		if (proc_wait_dead(&holder, end_ms))
-			(void)waitpid(holder.pid, NULL, WNOHANG);
+			(void)waitpid(holder.pid, nullptr, WNOHANG);
 	}
 	return proc_wait_dead(&ctx->server, end_ms);
 }
@@ -138,7 +138,7 @@ static int syncer_main(void *data)
 
 static void syncer_launch(struct context *ctx, syncer_watch *watch)
 {
-	(void)note_set(ctx, NOTE_WATCHER, "", NULL);
+	(void)note_set(ctx, NOTE_WATCHER, "", nullptr);
 	(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, &(struct syncer){ctx, watch});
 }
 

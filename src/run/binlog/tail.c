@@ -31,14 +31,14 @@ static char *index_of_running(struct context *ctx, bool received, struct error *
 		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 		if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, err) != SQL_OK)
 			break;
-		if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, NULL) != SQL_OK)
+		if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, nullptr) != SQL_OK)
 			context_disconnect(ctx);
 		else if (received)
 			return log_index_running(ctx, sql_value(&rows, 0, "relay_list"), NOTE_RELAY_LIST);
 		else
 			return log_index_running(ctx, sql_value(&rows, 0, "list"), NOTE_BINLOG_LIST);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the same of a server that is down. The answer at its last launch comes first: a failover may wait for this, and asking again is slow. */
@@ -49,18 +49,18 @@ static char *index_of_stopped(struct context *ctx, bool received, struct error *
 	if (noted && path_exists(noted) == PRESENCE_YES)
 		return str_dup(noted);
 	if (log_files_ask(ctx, &files, err))
-		return NULL;
+		return nullptr;
 	return str_dup(received ? files.relay_index : files.binlog_index);
 }
 
 char **binlogs_in_list(const struct context *ctx, const char *list, size_t max, struct error *err)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	if (list && file_read(list, BINLOG_INDEX_MAX, &text, err))
-		return NULL;
+		return nullptr;
 	char **paths = mem_alloc((max + 1) * sizeof(*paths));
 	size_t count = 0;
-	for (char *end = text ? text + strlen(text) : NULL; end && count < max; *end = '\0') {
+	for (char *end = text ? text + strlen(text) : nullptr; end && count < max; *end = '\0') {
 		char *line = end;
 		while (line > text && line[-1] != '\n')
 			line--;
@@ -78,14 +78,14 @@ char **binlogs_listed(struct context *ctx, size_t max, bool received, struct err
 	_cleanup_free_ char *index = index_of_running(ctx, received, err);
 	if (!index)
 		index = index_of_stopped(ctx, received, err);
-	return index ? binlogs_in_list(ctx, index, max, err) : NULL;
+	return index ? binlogs_in_list(ctx, index, max, err) : nullptr;
 }
 
 /* NULL, with the reason, when there is none. */
 static char *last_binlog(struct context *ctx, struct error *err)
 {
 	char **paths = binlogs_listed(ctx, 1, false, err);
-	char *last = paths ? str_dup(paths[0]) : NULL;
+	char *last = paths ? str_dup(paths[0]) : nullptr;
 	if (paths && !last)
 		error_set(err, OCF_ERR_GENERIC, "%s has no list of binary logs, or an empty one", ctx->config.datadir);
 	argv_free(paths);
@@ -171,8 +171,7 @@ static int end_set_aside(const struct end *end, const char *dir, struct error *e
 	_cleanup_free_ char *copy = str_printf("%s%s", dir, name), *list = str_printf("%s/gtids", dir);
 	const struct file_map parts[] = {{map->bytes, binlog_head(map->bytes, map->size)}, {map->bytes + tail->at, map->size - tail->at}};
 	const struct file_map gtids[] = {{(const uint8_t *)tail->gtids, strlen(tail->gtids)}, {(const uint8_t *)"\n", 1}};
-	if (dir_make(dir, 0700, 0, 0, err) || file_save(copy, parts, ARRAY_LENGTH(parts), err) ||
-	    file_save(list, gtids, ARRAY_LENGTH(gtids), err))
+	if (dir_make(dir, 0700, 0, 0, err) || file_save(copy, parts, countof(parts), err) || file_save(list, gtids, countof(gtids), err))
 		return -1;
 	log_warning("%llu unacknowledged transactions were saved to %s: %.400s", (unsigned long long)tail->count, dir, tail->gtids);
 	return 0;
@@ -186,7 +185,7 @@ static int preceding_set_aside(const struct context *ctx, const struct end *end,
 	_cleanup_free_ char *last = gtid_set_format(cut);
 	const struct file_map parts[] = {{end->map.bytes, binlog_head(end->map.bytes, end->map.size)},
 					 {end->map.bytes + end->tail.preceding_at, end->tail.at - end->tail.preceding_at}};
-	if (space_check(dir, parts[1].size, "saving the last transactions", err) || file_save(copy, parts, ARRAY_LENGTH(parts), err))
+	if (space_check(dir, parts[1].size, "saving the last transactions", err) || file_save(copy, parts, countof(parts), err))
 		return -1;
 	return store_write_durably(ctx, ctx->truncated_file, last ? last : "", err);
 }
@@ -223,7 +222,7 @@ int tail_save(struct context *ctx, const struct facts *facts, struct error *err)
 		return -1;
 	}
 	_cleanup_free_ char *note = str_printf("%llu %s", (unsigned long long)facts_primary(facts)->epoch, dir);
-	(void)store_write(ctx, ctx->preceding_file, note, NULL);
+	(void)store_write(ctx, ctx->preceding_file, note, nullptr);
 	return 0;
 }
 

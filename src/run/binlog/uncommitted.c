@@ -32,7 +32,7 @@ void uncommitted_observe(struct context *ctx, const struct facts *facts, struct 
 	enum presence noted = note_exists(ctx, NOTE_UNCOMMITTED);
 	if (skipped != TRI_NO || (!server->applier_error && noted == PRESENCE_NO))
 		return;
-	(void)context_query(ctx, ctx->sql, STATEMENT_COMMITTED, &rows, &ctx->last, NULL);
+	(void)context_query(ctx, ctx->sql, STATEMENT_COMMITTED, &rows, &ctx->last, nullptr);
 	_cleanup_gtid_ struct gtid_set *counted = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "counted")),
 				       *committed = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "committed"));
 	sql_rows_clear(&rows);
@@ -62,7 +62,7 @@ static enum tri table_lacks_rollback(struct context *ctx, const char *error)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	const char *at = strstr(error, " event on table ");
 	char schema[256], table[256];
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	/* Rows that do not fit lead to a rebuild in any case. */
 	if (!at || str_starts(error, "error 1032") || str_starts(error, "error 1062") ||
 	    sscanf(at, " event on table %255[^.].%255[^;]", schema, table) != 2)
@@ -71,7 +71,7 @@ static enum tri table_lacks_rollback(struct context *ctx, const char *error)
 	const struct peer_facts self = {.address = address, .port = ctx->config.port};
 	enum sql_outcome outcome = context_connect_peer(ctx, &self, clock_now_ms() + ctx->answer_ms, &sql, &ctx->last);
 	if (outcome == SQL_OK)
-		outcome = context_query(ctx, sql, STATEMENT_LACKS_ROLLBACK, &rows, &ctx->last, "schema", schema, "table", table, NULL);
+		outcome = context_query(ctx, sql, STATEMENT_LACKS_ROLLBACK, &rows, &ctx->last, "schema", schema, "table", table, nullptr);
 	sql_close(sql);
 	return outcome == SQL_OK ? tri_of(rows.rows) : TRI_UNKNOWN;
 }
@@ -85,7 +85,7 @@ static enum tri is_partly_applied(struct context *ctx, const char *error)
 		return TRI_YES;
 	if (!dialect_statement(ctx->dialect, STATEMENT_FAILED_COUNTS))
 		return table_lacks_rollback(ctx, error);
-	if (context_query(ctx, ctx->sql, STATEMENT_FAILED_COUNTS, &rows, &ctx->last, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_FAILED_COUNTS, &rows, &ctx->last, nullptr) != SQL_OK)
 		return TRI_UNKNOWN;
 	return tri_of(rows.rows);
 }
@@ -107,7 +107,7 @@ void incident_observe(struct context *ctx, struct facts *facts)
 		else if (partly == TRI_UNKNOWN)
 			server->applier = THREAD_UNKNOWN;
 		if (noted)
-			(void)store_write_durably(ctx, note_path(ctx, NOTE_INCIDENT), noted, NULL);
+			(void)store_write_durably(ctx, note_path(ctx, NOTE_INCIDENT), noted, nullptr);
 	}
 	if (noted)
 		str_set(&server->applier_error, noted);

@@ -66,7 +66,7 @@ static void server_look(struct scan *scan)
 	if (clock_left_ms(scan->looked_ms + LOOK_MS))
 		return;
 	(void)context_query(ctx, ctx->sql, STATEMENT_CACHE_READERS, &rows, &ctx->last, "one", administration ? administration : "", "two",
-			    ctx->credentials.replication.user, NULL);
+			    ctx->credentials.replication.user, nullptr);
 	scan->shared = number_or(sql_value(&rows, 0, "found"), 0) > 0;
 	scan->full = cache_status(ctx, ctx->sql, "Innodb_buffer_pool_pages_free") < scan->pool_pages / 16 + PAGES_MAX;
 	scan->looked_ms = clock_now_ms();
@@ -102,7 +102,7 @@ static struct chunk chunk_read(struct scan *scan, const char *text, uint64_t num
 	if (after == UINT64_MAX || after < before)
 		return (struct chunk){.outcome = SQL_UNKNOWN};
 	if (chunk.outcome == SQL_OK)
-		chunk.outcome = context_query(ctx, ctx->sql, STATEMENT_CACHE_REACHED, &rows, &ctx->last, NULL);
+		chunk.outcome = context_query(ctx, ctx->sql, STATEMENT_CACHE_REACHED, &rows, &ctx->last, nullptr);
 	chunk.missed = after - before;
 	chunk.last = number_or(sql_value(&rows, 0, "reached"), 0) != number;
 	chunk.advanced = str_equal(sql_value(&rows, 0, "advanced"), "1");
@@ -159,7 +159,7 @@ static enum sql_outcome chunks_read(struct scan *scan, const struct hot_index *i
 static enum sql_outcome index_ask(struct context *ctx, enum statement statement, const struct hot_index *index, struct sql_rows *ret)
 {
 	return context_query(ctx, ctx->sql, statement, ret, &ctx->last, "schema", index->schema, "table", index->table, "index",
-			     index->name, NULL);
+			     index->name, nullptr);
 }
 
 static enum sql_outcome index_read(struct scan *scan, const struct hot_index *index)
@@ -167,7 +167,7 @@ static enum sql_outcome index_read(struct scan *scan, const struct hot_index *in
 	_cleanup_(sql_rows_clear) struct sql_rows columns = {0}, enums = {0};
 	struct context *ctx = scan->ctx;
 	uint64_t began_ms = clock_now_ms();
-	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_CACHE_SESSION, &ctx->last, NULL);
+	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_CACHE_SESSION, &ctx->last, nullptr);
 	if (outcome == SQL_OK)
 		outcome = index_ask(ctx, STATEMENT_CACHE_COLUMNS, index, &columns);
 	if (outcome == SQL_OK)

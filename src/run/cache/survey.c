@@ -19,7 +19,7 @@ enum {
 uint64_t cache_status(struct context *ctx, struct sql *sql, const char *name)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(ctx, sql, STATEMENT_CACHE_STATUS, &rows, &(struct error){0}, "name", name, NULL);
+	(void)context_query(ctx, sql, STATEMENT_CACHE_STATUS, &rows, &(struct error){0}, "name", name, nullptr);
 	return number_or(sql_value(&rows, 0, "Value"), UINT64_MAX);
 }
 
@@ -30,13 +30,13 @@ static int replica_ask(struct context *ctx, struct cache_survey *survey)
 	_cleanup_free_ char *address = str_dup(config_address(&ctx->config));
 	const struct peer_facts here = {.address = address, .port = ctx->config.port};
 	if (context_connect_peer(ctx, &here, clock_now_ms() + ANSWER_MS, &ctx->sql, &ctx->last) != SQL_OK ||
-	    context_do(ctx, STATEMENT_CACHE_ISOLATION, &ctx->last, NULL) ||
-	    context_query(ctx, ctx->sql, STATEMENT_CACHE_SIZE, &size, &ctx->last, NULL) != SQL_OK)
+	    context_do(ctx, STATEMENT_CACHE_ISOLATION, &ctx->last, nullptr) ||
+	    context_query(ctx, ctx->sql, STATEMENT_CACHE_SIZE, &size, &ctx->last, nullptr) != SQL_OK)
 		return -1;
 	survey->page_bytes = number_or(sql_value(&size, 0, "page_bytes"), 0);
 	survey->pool_pages = number_or(sql_value(&size, 0, "pages"), 0);
 	ctx->answer_ms = STATISTICS_MS;
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_CACHE_INDEXES, &rows, &ctx->last, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_CACHE_INDEXES, &rows, &ctx->last, nullptr);
 	ctx->answer_ms = ANSWER_MS;
 	for (size_t i = 0; i < rows.rows; i++)
 		hot_indexes_add(&survey->hot, sql_value(&rows, i, "db"), sql_value(&rows, i, "tbl"), sql_value(&rows, i, "idx"),
@@ -49,7 +49,7 @@ static int counters_read(struct context *ctx, struct sql *primary, enum statemen
 			 struct hot_indexes *hot)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(ctx, primary, statement, &rows, &ctx->last, "schema", of->schema, "table", of->table, NULL) != SQL_OK)
+	if (context_query(ctx, primary, statement, &rows, &ctx->last, "schema", of->schema, "table", of->table, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++)
 		hot_indexes_count(hot, sql_value(&rows, i, "db"), sql_value(&rows, i, "tbl"), sql_value(&rows, i, "idx"),
@@ -69,7 +69,7 @@ static void compared_reads_discount(struct context *ctx, const char *address, st
 static bool asks_table_by_table(const struct context *ctx, struct sql *primary)
 {
 	struct server_version version;
-	const struct dialect *dialect = server_version_parse(sql_server_info(primary), &version) ? dialect_for(&version) : NULL;
+	const struct dialect *dialect = server_version_parse(sql_server_info(primary), &version) ? dialect_for(&version) : nullptr;
 	return dialect_statement(dialect, STATEMENT_CACHE_TABLE_READS) && dialect_statement(ctx->dialect, STATEMENT_CACHE_TABLE_READS);
 }
 
@@ -103,7 +103,7 @@ static const char *servers_ask(struct context *ctx, const char *address, struct 
 		return WARMTH_WARM;
 	if (replica_ask(ctx, survey))
 		return ctx->sql && sql_errno(ctx->sql) == ACCESS_DENIED ? WARMTH_DENIED : WARMTH_FAILED;
-	if (context_query(ctx, primary, STATEMENT_CACHE_SIZE, &settings, &ctx->last, NULL) != SQL_OK)
+	if (context_query(ctx, primary, STATEMENT_CACHE_SIZE, &settings, &ctx->last, nullptr) != SQL_OK)
 		return WARMTH_UNKNOWN;
 	if (!str_equal(sql_value(&settings, 0, "counted"), "1"))
 		return WARMTH_UNCOUNTED;
@@ -117,14 +117,14 @@ static const char *servers_ask(struct context *ctx, const char *address, struct 
 		small_tables_count(&survey->hot);
 	_cleanup_free_ char *before = note_get(ctx, NOTE_INDEX_READS);
 	_cleanup_free_ char *now = hot_indexes_age(&survey->hot, before, number_or(sql_value(&settings, 0, "server_id"), 0), uptime_s);
-	(void)note_set(ctx, NOTE_INDEX_READS, now, NULL);
+	(void)note_set(ctx, NOTE_INDEX_READS, now, nullptr);
 	hot_indexes_fit(&survey->hot, survey->pool_pages);
-	return NULL;
+	return nullptr;
 }
 
 const char *cache_survey(struct context *ctx, const struct peer_facts *primary, struct cache_survey *survey)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	ctx->answer_ms = ANSWER_MS;
 	if (context_connect_peer(ctx, primary, clock_now_ms() + ANSWER_MS, &sql, &ctx->last) != SQL_OK)
 		return WARMTH_UNKNOWN;

@@ -163,7 +163,7 @@ void warmer_tend(struct context *ctx, const struct facts *facts)
 	bool starts = !runs && permitted && round_is_due(ctx, warmer.primary.address);
 	_cleanup_free_ char *rate = str_printf("%llu", permitted ? (unsigned long long)ctx->config.warm_rate : 0);
 	if (runs || starts)
-		(void)note_set(ctx, NOTE_WARM_PERMIT, rate, NULL);
+		(void)note_set(ctx, NOTE_WARM_PERMIT, rate, nullptr);
 	if (starts)
 		(void)worker_start(ctx, WORKER_WARMER, warmer.primary.address, warmer_main, &warmer);
 }

@@ -42,7 +42,7 @@ static bool sessions_read(struct context *ctx, struct draining *draining)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	uint64_t asked_ms = clock_now_ms(), port;
 	if (context_connect(ctx, asked_ms + ANSWER_MS, &ctx->last) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_CLIENT_STATES, &rows, &ctx->last, NULL) != SQL_OK) {
+	    context_query(ctx, ctx->sql, STATEMENT_CLIENT_STATES, &rows, &ctx->last, nullptr) != SQL_OK) {
 		context_disconnect(ctx);
 		return false;
 	}
@@ -141,5 +141,5 @@ void clients_close(struct context *ctx)
 {
 	_cleanup_free_ char *addresses = note_get(ctx, NOTE_LED);
 	if (!str_empty(addresses) && ctx->server.pid)
-		(void)proc_close_clients(&ctx->server, addresses, (unsigned int)ctx->config.port, NULL, NULL);
+		(void)proc_close_clients(&ctx->server, addresses, (unsigned int)ctx->config.port, nullptr, nullptr);
 }

@@ -19,14 +19,14 @@ static struct exchange_peer *peer_find(struct exchange *exchange, uint32_t sende
 	for (size_t i = 0; i < exchange->count; i++)
 		if (datagram_sender(exchange->peers[i].name) == sender)
 			return &exchange->peers[i];
-	return NULL;
+	return nullptr;
 }
 
 static struct exchange_peer *peer_add(struct exchange *exchange, const char *name)
 {
 	struct exchange_peer peer = {.awaited_ms = clock_now_ms()};
 	if (exchange->count == EXCHANGE_PEERS || getrandom(&peer.cookie, sizeof(peer.cookie), 0) != (ssize_t)sizeof(peer.cookie))
-		return NULL;
+		return nullptr;
 	peer.name = str_dup(name);
 	exchange->peers[exchange->count] = peer;
 	return &exchange->peers[exchange->count++];
@@ -59,7 +59,7 @@ static void peer_send(const struct exchange *exchange, const struct exchange_pee
 	struct datagram datagram;
 	size_t sent = 0;
 	do {
-		sent += datagram_format(&header, count ? items + sent : NULL, count - sent, &datagram);
+		sent += datagram_format(&header, count ? items + sent : nullptr, count - sent, &datagram);
 		net_datagram_send(exchange->fd, &peer->address, exchange->port, &datagram);
 	} while (sent < count);
 }
@@ -84,7 +84,7 @@ static void connections_keep(struct exchange *exchange, struct exchange_peer *pe
 	for (size_t i = 0; i < told->count; i++)
 		connections_add(&peer->lists[0], &told->items[i]);
 	for (struct exchange_peer *other = exchange->peers; other < exchange->peers + exchange->count; other++)
-		for (size_t i = 0; peer->listed_ms - other->listed_ms > OUTDATED_MS && i < ARRAY_LENGTH(other->lists); i++)
+		for (size_t i = 0; peer->listed_ms - other->listed_ms > OUTDATED_MS && i < countof(other->lists); i++)
 			connections_clear(&other->lists[i]);
 }
 
@@ -92,16 +92,16 @@ static void datagram_take(struct exchange *exchange, const struct datagram *data
 {
 	_cleanup_(connections_clear) struct connections told = {0};
 	struct datagram_header header;
-	struct exchange_peer *peer = datagram_parse(datagram, &header, &told) ? peer_find(exchange, header.sender) : NULL;
+	struct exchange_peer *peer = datagram_parse(datagram, &header, &told) ? peer_find(exchange, header.sender) : nullptr;
 	if (!peer)
 		return;
 	if (header.echo != peer->cookie) {
-		peer_send(exchange, peer, header.cookie, NULL, 0);
+		peer_send(exchange, peer, header.cookie, nullptr, 0);
 		return;
 	}
 	peer->heard_ms = peer->awaited_ms = clock_now_ms();
 	/* A tracker that has started anew gets its own last list back: its node may have rebooted, and become the primary again. */
-	for (size_t i = 0; header.cookie != peer->echo && i < ARRAY_LENGTH(peer->lists); i++)
+	for (size_t i = 0; header.cookie != peer->echo && i < countof(peer->lists); i++)
 		peer_send(exchange, peer, header.cookie, peer->lists[i].items, peer->lists[i].count);
 	exchange->newcomer = exchange->newcomer || header.cookie != peer->echo;
 	peer->echo = header.cookie;
@@ -119,7 +119,7 @@ void exchange_receive(struct exchange *exchange)
 void exchange_collect(const struct exchange *exchange, const struct ip *server, struct connections *list)
 {
 	for (const struct exchange_peer *peer = exchange->peers; peer < exchange->peers + exchange->count; peer++)
-		for (const struct connections *told = peer->lists; told < peer->lists + ARRAY_LENGTH(peer->lists); told++) {
+		for (const struct connections *told = peer->lists; told < peer->lists + countof(peer->lists); told++) {
 			for (size_t i = 0; i < told->count; i++)
 				if (ip_equal(&told->items[i].server, server))
 					connections_add(list, &told->items[i]);

@@ -108,13 +108,13 @@ static bool tracker_tick(struct tracker *tracker)
 	if (tracker->exchange.fd < 0)
 		sockets_open(tracker);
 	exchange_peers_set(&tracker->exchange, peers);
-	exchange_send(&tracker->exchange, NULL, 0);
+	exchange_send(&tracker->exchange, nullptr, 0);
 	for (size_t i = 0; (!tracker->tick_ms || tracker->events < 0) && i < tracker->count; i++)
 		(void)takeover_observe(&tracker->addresses[i], &tracker->exchange, false);
 	_cleanup_free_ char *fault = fault_text(tracker), *before = note_get(ctx, NOTE_TRACKER);
 	/* At first, an earlier tracker may still have the port. */
 	if (tracker->tick_ms && !str_equal(fault, before))
-		(void)note_set(ctx, NOTE_TRACKER, fault, NULL);
+		(void)note_set(ctx, NOTE_TRACKER, fault, nullptr);
 	tracker->tick_ms = clock_now_ms() + TICK_MS;
 	return true;
 }
@@ -129,7 +129,7 @@ static bool is_candidate(const struct context *ctx)
 static bool hook_has_succeeded(struct tracker *tracker)
 {
 	_cleanup_free_ char *state =
-	    note_exists(tracker->ctx, NOTE_HOOK_DONE) == PRESENCE_YES ? file_state(note_path(tracker->ctx, NOTE_HOOK_DONE)) : NULL;
+	    note_exists(tracker->ctx, NOTE_HOOK_DONE) == PRESENCE_YES ? file_state(note_path(tracker->ctx, NOTE_HOOK_DONE)) : nullptr;
 	bool fresh = state && !str_equal(state, tracker->hook_state);
 	str_set(&tracker->hook_state, state);
 	return fresh;

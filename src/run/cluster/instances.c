@@ -62,12 +62,12 @@ static const char *cut_at(char *text, const char *word)
 	char *found = strstr(text, word);
 	if (found)
 		*found = '\0';
-	return found ? found + strlen(word) : NULL;
+	return found ? found + strlen(word) : nullptr;
 }
 
 void instances_observe(struct context *ctx, bool ask, const struct facts *facts)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error ignored;
 	uint64_t number;
 	if ((ask || configuration_changed(ctx)) && !ctx->instances_asked && permanent_due(ctx))
@@ -95,7 +95,7 @@ int colocation_check(const struct context *ctx, struct error *err)
 
 int hazard_check(const struct context *ctx, struct error *err)
 {
-	const char *cure = ctx->hazard ? strstr(ctx->hazard, ". ") : NULL;
+	const char *cure = ctx->hazard ? strstr(ctx->hazard, ". ") : nullptr;
 	if (!cure)
 		return 0;
 	error_because(err, REASON_HARMFUL_SETTING, OCF_ERR_CONFIGURED, "%.*s", (int)(cure - ctx->hazard), ctx->hazard);

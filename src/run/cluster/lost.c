@@ -71,7 +71,7 @@ static void lost_store(const struct context *ctx, const char *survivor)
 	struct error err;
 	if (store_write_durably(ctx, note_path(ctx, NOTE_LOST), survivor, &err) == 0)
 		return;
-	(void)note_set(ctx, NOTE_LOST_UNTIL_BOOT, survivor, NULL);
+	(void)note_set(ctx, NOTE_LOST_UNTIL_BOOT, survivor, nullptr);
 	log_warning("%s", err.sentence);
 }
 
@@ -87,14 +87,14 @@ static enum tri server_went_on(struct context *ctx, const struct local_state *lo
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)ctx->config.port);
 	const struct peer_facts peer = {.address = (char *)address, .port = ctx->config.port};
 	struct error ignored;
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	if (knock(address, port, clock_now_ms() + knock_ms, &ignored))
 		return TRI_UNKNOWN;
 	if (context_read_credentials(ctx, &ignored) || (!ctx->dialect && context_find_dialect(ctx, &ignored)))
 		return TRI_NO;
 	enum sql_outcome outcome = context_connect_peer(ctx, &peer, clock_now_ms() + ANSWER_MS, &sql, &ignored);
 	if (outcome == SQL_OK)
-		outcome = context_query(ctx, sql, STATEMENT_MARKS, &rows, &ignored, NULL);
+		outcome = context_query(ctx, sql, STATEMENT_MARKS, &rows, &ignored, nullptr);
 	sql_close(sql);
 	for (size_t i = 0; i < rows.rows; i++)
 		if (forced_without(local->identity.cluster, epoch_known(local), number_or(sql_value(&rows, i, "epoch"), 0),
@@ -118,12 +118,12 @@ static int nodes_ask(struct context *ctx, const char *present, uint64_t knock_ms
 	_cleanup_free_ char *corosync = store_read(COROSYNC_CONF, COROSYNC_CONF_MAX), *names = nodelist_names(corosync);
 	struct local_state local;
 	struct error ignored;
-	char *rest = NULL;
+	char *rest = nullptr;
 	*ret = (struct answers){0};
 	/* A standby site has the rows of the active one, and only the identity tells them from its own. */
 	if (local_read(ctx, &local, &ignored) || !epoch_known(&local) || (!local.identity.cluster && ctx->config.other_site.host))
 		return 0;
-	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
+	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(nullptr, " ", &rest)) {
 		if (str_in_list(present, name))
 			continue;
 		_cleanup_free_ char *address = node_address(corosync, name, knock_ms);
@@ -147,7 +147,7 @@ int lost_ask(struct context *ctx, struct error *err)
 	if (lost_check(ctx, err))
 		return -1;
 	/* If Pacemaker does not answer, all nodes are asked. */
-	(void)cluster_nodes_query(NULL, &nodes, clock_now_ms() + ANSWER_MS, &ignored);
+	(void)cluster_nodes_query(nullptr, &nodes, clock_now_ms() + ANSWER_MS, &ignored);
 	for (size_t i = 0; i < nodes.count; i++)
 		if (nodes.items[i].member)
 			strbuf_addf(&members, "%s ", nodes.items[i].name);
@@ -204,7 +204,7 @@ int lost_tend(struct context *ctx, const struct facts *facts, struct error *err)
 	    replicas + 1 + witness_count(facts) >= facts->record.voters)
 		return 0;
 	if (note_age_ms(ctx, NOTE_LOST_ASKED) >= EVERY_MS && !worker_runs(ctx, WORKER_GUARD)) {
-		(void)note_set(ctx, NOTE_LOST_ASKED, "", NULL);
+		(void)note_set(ctx, NOTE_LOST_ASKED, "", nullptr);
 		cluster_close();
 		lost_watch(ctx, &(struct facts){0}, &(pid_t){0});
 	}

@@ -26,14 +26,14 @@ char *lost_writes_text(const struct context *ctx)
 {
 	_cleanup_free_ char *pattern = str_printf("%s*" LOST_NOTE, ctx->aside_prefix);
 	_cleanup_(globfree) glob_t found = {0};
-	if (glob(pattern, 0, NULL, &found) == 0) {
+	if (glob(pattern, 0, nullptr, &found) == 0) {
 		_cleanup_free_ char *gtids = store_read(found.gl_pathv[0], GTID_TEXT_MAX);
 		return str_printf(
 		    "acknowledged and lost: transactions up to %.100s are saved, but not on the primary. Read them, then remove %s",
 		    gtids ? gtids : "an unknown GTID", found.gl_pathv[0]);
 	}
 	if (note_exists(ctx, NOTE_LOST_WRITES) != PRESENCE_YES)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *why = note_get(ctx, NOTE_LOST_WRITES);
 	return str_printf(MAY_BE_LOST ": %.300s. When you have checked that, remove %s", why ? why : "the cause cannot be read",
 			  note_path(ctx, NOTE_LOST_WRITES));
@@ -42,7 +42,7 @@ char *lost_writes_text(const struct context *ctx)
 void lost_writes_tend(const struct context *ctx)
 {
 	_cleanup_free_ char *text = lost_writes_text(ctx);
-	if (!ctx->config.instance.clustered || (text != NULL) == (note_exists(ctx, NOTE_LOST_IN_CIB) == PRESENCE_YES))
+	if (!ctx->config.instance.clustered || (text != nullptr) == (note_exists(ctx, NOTE_LOST_IN_CIB) == PRESENCE_YES))
 		return;
 	_cleanup_free_ char *name = attribute_name(ctx->config.instance.resource, ATTRIBUTE_LOST_WRITES);
 	const char *const *argv =
@@ -53,7 +53,7 @@ void lost_writes_tend(const struct context *ctx)
 	    program_run(&(struct program){.argv = argv, .limit_ms = clock_left_ms(end_ms) + 1}, &ignored))
 		return;
 	if (text)
-		(void)store_write_durably(ctx, note_path(ctx, NOTE_LOST_IN_CIB), "", NULL);
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_LOST_IN_CIB), "", nullptr);
 	else
 		note_remove(ctx, NOTE_LOST_IN_CIB);
 }

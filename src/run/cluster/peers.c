@@ -158,8 +158,8 @@ void clean_observe(struct context *ctx, struct facts *facts)
 /* Names the session at the head of a queue in the place of one that waits. */
 static void obstacle_trace(struct context *ctx, struct sql *sql, struct peer_facts *peer)
 {
-	const char *at = peer->obstacle && strstr(peer->obstacle, ": Waiting") ? strstr(peer->obstacle, ", for ") : NULL;
-	_cleanup_free_ char *head = at ? session_list_head(ctx, sql, strtoull(at + strlen(", for "), NULL, 10), NULL) : NULL;
+	const char *at = peer->obstacle && strstr(peer->obstacle, ": Waiting") ? strstr(peer->obstacle, ", for ") : nullptr;
+	_cleanup_free_ char *head = at ? session_list_head(ctx, sql, strtoull(at + strlen(", for "), nullptr, 10), nullptr) : nullptr;
 	if (!head || str_equal(head, HEAD_PREPARED))
 		return;
 	_cleanup_free_ char *text = str_printf("session %s holds a lock that others wait for%s", head, at);
@@ -170,12 +170,12 @@ int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct pee
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
-	if ((look & LOOK_OBSTACLE) && context_query(ctx, sql, STATEMENT_OBSTACLE, &rows, &ignored, NULL) == SQL_OK) {
-		str_set(&peer->obstacle, rows.rows ? sql_value(&rows, 0, "obstacle") : NULL);
+	if ((look & LOOK_OBSTACLE) && context_query(ctx, sql, STATEMENT_OBSTACLE, &rows, &ignored, nullptr) == SQL_OK) {
+		str_set(&peer->obstacle, rows.rows ? sql_value(&rows, 0, "obstacle") : nullptr);
 		obstacle_trace(ctx, sql, peer);
 		sql_rows_clear(&rows);
 	}
-	if (context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *name = sql_value(&rows, i, "Variable_name"), *value = sql_value(&rows, i, "Value");
@@ -187,19 +187,19 @@ int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct pee
 	sql_rows_clear(&rows);
 	/* First this, then the set: what is under way no longer is in the set. */
 	if (dialect_statement(ctx->dialect, STATEMENT_COMMITTING) &&
-	    context_query(ctx, sql, STATEMENT_COMMITTING, &rows, err, NULL) != SQL_OK)
+	    context_query(ctx, sql, STATEMENT_COMMITTING, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	peer->committing = tri_of(rows.rows && str_equal(sql_value(&rows, 0, "committing"), "1"));
 	sql_rows_clear(&rows);
-	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, err, nullptr) != SQL_OK)
 		return -1;
-	str_set(&peer->uuid, rows.rows ? sql_value(&rows, 0, "server_uuid") : NULL);
+	str_set(&peer->uuid, rows.rows ? sql_value(&rows, 0, "server_uuid") : nullptr);
 	if (!peer->server_id && rows.rows && sql_value(&rows, 0, "server_id"))
 		(void)parse_u64(sql_value(&rows, 0, "server_id"), 0, UINT32_MAX, &peer->server_id);
 	gtid_set_free(peer->position);
 	gtid_set_free(peer->purged);
-	peer->position = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : NULL);
-	peer->purged = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "purged") : NULL);
+	peer->position = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : nullptr);
+	peer->purged = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "purged") : nullptr);
 	sql_rows_clear(&rows);
 	return peer->position ? 0 : error_set(err, OCF_ERR_GENERIC, "its position is not a GTID set");
 }
@@ -208,9 +208,9 @@ int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, stru
 {
 	struct sql_rows rows = {0};
 	if (marks_identity_read(ctx, sql, &site->data_identity, err) ||
-	    context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, err, NULL) != SQL_OK)
+	    context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, err, nullptr) != SQL_OK)
 		return -1;
-	const char *epoch = rows.rows ? sql_value(&rows, 0, "epoch") : NULL;
+	const char *epoch = rows.rows ? sql_value(&rows, 0, "epoch") : nullptr;
 	if (epoch && parse_u64(epoch, 0, UINT64_MAX / 2, &site->data_epoch))
 		site->data_epoch_known = TRI_YES;
 	sql_rows_clear(&rows);
@@ -222,9 +222,9 @@ int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, stru
 
 static bool was_silent(const struct context *ctx, struct peer_facts *peer)
 {
-	_cleanup_free_ char *text = NULL, *head = str_printf("%s\n", peer->name);
+	_cleanup_free_ char *text = nullptr, *head = str_printf("%s\n", peer->name);
 	if (!ctx->config.instance.interval_ms || note_age_ms(ctx, NOTE_UNANSWERED) >= SILENT_MS ||
-	    note_read(ctx, NOTE_UNANSWERED, &text, NULL) || !text || !str_starts(text, head))
+	    note_read(ctx, NOTE_UNANSWERED, &text, nullptr) || !text || !str_starts(text, head))
 		return false;
 	peer->asked = TRI_NO;
 	str_set(&peer->ask_error, text + strlen(head));
@@ -234,7 +234,7 @@ static bool was_silent(const struct context *ctx, struct peer_facts *peer)
 static void silence_note(const struct context *ctx, const struct peer_facts *peer, const struct error *why)
 {
 	_cleanup_free_ char *text = str_printf("%s\n%s", peer->name, why->sentence);
-	(void)note_set(ctx, NOTE_UNANSWERED, text, NULL);
+	(void)note_set(ctx, NOTE_UNANSWERED, text, nullptr);
 }
 
 static uint64_t within_deadline(const struct context *ctx, uint64_t limit_ms)
@@ -286,16 +286,16 @@ static enum sql_outcome peer_connect(struct context *ctx, const struct peer_fact
 static void peer_observe(struct context *ctx, unsigned int look, struct peer_facts *peer, uint64_t connect_ms, struct facts *compared)
 {
 	struct error err = {0};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	if (was_silent(ctx, peer))
 		return;
 	enum sql_outcome outcome = peer_connect(ctx, peer, connect_ms, &sql, &err);
-	static const char *const replicates[] = {"GRANT REPLICATION SLAVE ON *.* TO it", NULL};
-	_cleanup_free_ char *lacks = outcome == SQL_OK && ctx->config.instance.interval_ms ? context_lacks(ctx, sql, replicates) : NULL;
+	static const char *const replicates[] = {"GRANT REPLICATION SLAVE ON *.* TO it", nullptr};
+	_cleanup_free_ char *lacks = outcome == SQL_OK && ctx->config.instance.interval_ms ? context_lacks(ctx, sql, replicates) : nullptr;
 	if (lacks)
 		error_set(&err, OCF_ERR_GENERIC, "it lacks %s", lacks);
 	if (peer->role == ROLE_PRIMARY && (outcome == SQL_DENIED || lacks))
-		(void)note_set(ctx, NOTE_DENIED, err.sentence, NULL);
+		(void)note_set(ctx, NOTE_DENIED, err.sentence, nullptr);
 	else if (outcome == SQL_OK)
 		note_remove(ctx, NOTE_DENIED);
 	if (outcome == SQL_OK && peer_ask(ctx, sql, look, peer, &err) == 0 &&
@@ -304,7 +304,7 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 		peer->asked = TRI_YES;
 		/* A released agent does not publish it. */
 		if (!peer->data_identity.database)
-			(void)marks_identity_read(ctx, sql, &peer->data_identity, NULL);
+			(void)marks_identity_read(ctx, sql, &peer->data_identity, nullptr);
 	} else {
 		peer->asked = TRI_NO;
 		peer->denied = tri_of(outcome == SQL_DENIED);
@@ -327,9 +327,9 @@ void primary_observe(struct context *ctx, unsigned int look, struct facts *facts
 	/* Of a primary that ends no commits it does not count, and a server whose disk hangs may not say it at all. */
 	if (primary->ill == TRI_YES)
 		look &= ~(unsigned int)LOOK_OBSTACLE;
-	peer_observe(ctx, look, facts_peer(facts, primary->name), 3000, switchover || primary->ill == TRI_YES ? NULL : facts);
+	peer_observe(ctx, look, facts_peer(facts, primary->name), 3000, switchover || primary->ill == TRI_YES ? nullptr : facts);
 	if (source != primary)
-		peer_observe(ctx, look & ~(unsigned int)LOOK_OBSTACLE, facts_peer(facts, source->name), 3000, NULL);
+		peer_observe(ctx, look & ~(unsigned int)LOOK_OBSTACLE, facts_peer(facts, source->name), 3000, nullptr);
 }
 
 #define RESOLVE_MS 200

@@ -67,7 +67,7 @@ void peers_maintenance_observe(struct context *ctx, struct facts *facts)
 
 void permanent_keep(const struct context *ctx, const char *file, const char *text)
 {
-	_cleanup_free_ char *before = NULL;
+	_cleanup_free_ char *before = nullptr;
 	struct error err;
 	if (file_read(file, PERMANENT_MAX, &before, &err) == 0 && before && str_equal(before, text))
 		return;

@@ -30,7 +30,7 @@ static void take(const struct context *ctx, const char *name, const struct attr_
 void preference_observe(struct context *ctx, bool ask, struct facts *facts)
 {
 	struct attr_values values = {0};
-	_cleanup_free_ char *name = permanent_name(ctx, "preference"), *text = NULL;
+	_cleanup_free_ char *name = permanent_name(ctx, "preference"), *text = nullptr;
 	struct error ignored;
 	if (ask && permanent_due(ctx) && !ctx->preference_asked && permanent_read(ctx, name, &values) == 0) {
 		ctx->preference_asked = true;

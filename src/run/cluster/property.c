@@ -19,15 +19,15 @@ static char *property_name(const struct context *ctx)
 static struct identity identity_in(const char *text)
 {
 	struct identity identity = {0};
-	const char *last = text ? strrchr(text, ' ') : NULL;
-	(void)identity_parse(last ? last + 1 : NULL, &identity);
+	const char *last = text ? strrchr(text, ' ') : nullptr;
+	(void)identity_parse(last ? last + 1 : nullptr, &identity);
 	return identity;
 }
 
 int property_identity(const struct context *ctx, struct identity *ret, struct error *err)
 {
 	struct local_state local;
-	_cleanup_free_ char *name = property_name(ctx), *text = NULL;
+	_cleanup_free_ char *name = property_name(ctx), *text = nullptr;
 	if (local_read(ctx, &local, err) || (!local.identity.database && cluster_property_get(name, &text, ctx->deadline_ms, err)))
 		return -1;
 	*ret = local.identity.database ? local.identity : identity_in(text);
@@ -50,13 +50,13 @@ int property_set(const struct context *ctx, const struct record *record, struct 
 
 bool property_is_gone(const struct context *ctx)
 {
-	_cleanup_free_ char *name = property_name(ctx), *text = NULL;
+	_cleanup_free_ char *name = property_name(ctx), *text = nullptr;
 	return cluster_property_get(name, &text, ctx->deadline_ms, &(struct error){0}) == 0 && !text;
 }
 
 int property_forget(const struct context *ctx, uint64_t database, struct error *err)
 {
-	_cleanup_free_ char *name = property_name(ctx), *text = NULL;
+	_cleanup_free_ char *name = property_name(ctx), *text = nullptr;
 	if (cluster_property_get(name, &text, ctx->deadline_ms, err))
 		return -1;
 	if (!text || identity_conflicts(identity_in(text).database, database))
@@ -96,7 +96,7 @@ int property_keep(struct context *ctx, struct error *err)
 {
 	struct local_state local;
 	struct record record;
-	_cleanup_free_ char *name = property_name(ctx), *text = NULL;
+	_cleanup_free_ char *name = property_name(ctx), *text = nullptr;
 	if (!ctx->config.instance.clustered || local_read(ctx, &local, err))
 		return 0; /* what the file is, its readers say */
 	bool known = local.record.epoch > 0;

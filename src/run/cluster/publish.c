@@ -45,7 +45,7 @@ bool name_is_met(const struct context *ctx)
 {
 	static const char *const suffixes[] = {"-report", "-synced", "-fill", "-" COPY_SIDE_RECIPIENT, "-" COPY_SIDE_DONOR};
 	size_t length = strlen(ctx->config.instance.resource);
-	for (size_t i = 0; i < ARRAY_LENGTH(suffixes); i++) {
+	for (size_t i = 0; i < countof(suffixes); i++) {
 		size_t n = strlen(suffixes[i]);
 		if (length > n && strcmp(ctx->config.instance.resource + length - n, suffixes[i]) == 0)
 			return true;
@@ -67,13 +67,13 @@ struct published {
 /* The file: when (monotonic ms), score, state, one a line. It is in /run: gone with the boot. */
 static void published_read(const struct context *ctx, struct published *ret)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error ignored;
 	uint64_t when, now = clock_now_ms();
 	*ret = (struct published){.when_ms = now};
 	if (file_read(ctx->published_file, 4096, &text, &ignored) || !text)
 		return;
-	char *score = strchr(text, '\n'), *state = score ? strchr(score + 1, '\n') : NULL;
+	char *score = strchr(text, '\n'), *state = score ? strchr(score + 1, '\n') : nullptr;
 	if (!state)
 		return;
 	*score++ = '\0';
@@ -158,7 +158,7 @@ void publish_score_as(struct context *ctx, const struct facts *facts, enum score
 	_cleanup_free_ char *text = score == SCORE_NONE ? str_dup("none") : str_printf("%d", (int)score);
 	published_read(ctx, &p);
 	if (!str_equal(p.score, text) && (score == SCORE_NONE || !waits_for_primary(facts, &p))) {
-		if (cluster_score_set(ctx->config.instance.resource, score == SCORE_NONE ? NULL : text, ctx->deadline_ms, &err)) {
+		if (cluster_score_set(ctx->config.instance.resource, score == SCORE_NONE ? nullptr : text, ctx->deadline_ms, &err)) {
 			attribute_update_failed(ctx, "for the promotion score", ctx->published_file, &err);
 		} else {
 			if (p.score && score == SCORE_NONE)
@@ -184,7 +184,7 @@ void publish_score(struct context *ctx, const struct facts *facts)
  * back, and each switchover would have to change two scores. */
 void publish_reloaded(struct context *ctx, const struct facts *facts)
 {
-	_cleanup_free_ char *score = NULL;
+	_cleanup_free_ char *score = nullptr;
 	struct error err;
 	if (!ctx->config.instance.clustered)
 		return;
@@ -233,7 +233,7 @@ void publish_no_score(struct context *ctx)
 	struct published p;
 	if (!ctx->config.instance.clustered)
 		return;
-	if (cluster_score_set(ctx->config.instance.resource, NULL, ctx->deadline_ms, &err))
+	if (cluster_score_set(ctx->config.instance.resource, nullptr, ctx->deadline_ms, &err))
 		log_warning("promotion score: %s", err.sentence);
 	published_read(ctx, &p);
 	published_write(ctx, p.when_ms, "none", p.state);
@@ -249,7 +249,7 @@ void publish_stopped(struct context *ctx)
 	if (!ctx->config.instance.clustered)
 		return;
 	uint64_t deadline = clock_now_ms() + 3000;
-	if (cluster_score_set(ctx->config.instance.resource, NULL, deadline, &err))
+	if (cluster_score_set(ctx->config.instance.resource, nullptr, deadline, &err))
 		log_warning("promotion score: %s", err.sentence);
 	publish_word(ctx, "", true);
 	publish_slowed(ctx, "");
@@ -267,7 +267,7 @@ void publish_stopped(struct context *ctx)
 	publish_no_report(ctx);
 	/* A stopped witness answers no candidate, and so is missing. */
 	_cleanup_free_ char *name = state_name(ctx);
-	if (ctx->witness ? cluster_attr_set(name, NULL, ATTR_PRIVATE, deadline, &err) : publish_state(ctx, &facts, &err))
+	if (ctx->witness ? cluster_attr_set(name, nullptr, ATTR_PRIVATE, deadline, &err) : publish_state(ctx, &facts, &err))
 		log_warning("node attributes: %s", err.sentence);
 	facts_clear(&facts);
 }
@@ -313,7 +313,7 @@ void publish_no_report(struct context *ctx)
 {
 	struct error err;
 	_cleanup_free_ char *name = attr_name(ctx, "-report");
-	if (cluster_attr_set(name, NULL, ATTR_PRIVATE, ctx->deadline_ms, &err))
+	if (cluster_attr_set(name, nullptr, ATTR_PRIVATE, ctx->deadline_ms, &err))
 		log_warning("node attributes: %s", err.sentence);
 }
 
@@ -338,7 +338,7 @@ int publish_synced(struct context *ctx, struct error *err)
 void publish_property(struct context *ctx, const struct facts *facts)
 {
 	struct error err;
-	_cleanup_free_ char *text = record_told_format(&facts->record), *before = NULL;
+	_cleanup_free_ char *text = record_told_format(&facts->record), *before = nullptr;
 	bool own = facts->record.epoch && facts->record.epoch == facts->primary_epoch && facts->local_role == ROLE_PRIMARY;
 	if (!ctx->config.instance.clustered || !own || (facts->record.mode != RECORD_ALONE && !promotion_is_over(ctx)))
 		return;

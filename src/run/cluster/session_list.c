@@ -44,7 +44,7 @@ static struct session *session_find(const struct sessions *sessions, const char 
 static void transactions_read(struct context *ctx, struct sql *sql, const struct sessions *sessions)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(ctx, sql, STATEMENT_TRANSACTIONS, &rows, &(struct error){0}, NULL);
+	(void)context_query(ctx, sql, STATEMENT_TRANSACTIONS, &rows, &(struct error){0}, nullptr);
 	for (size_t i = 0; i < rows.rows; i++) {
 		struct session *session = session_find(sessions, sql_value(&rows, i, "id"));
 		if (!session)
@@ -63,7 +63,7 @@ static bool is_crowded(struct context *ctx, struct sql *sql, const struct sessio
 	for (size_t i = 0; i < sessions->count; i++)
 		busy += !str_empty(sessions->items[i].statement);
 	if (busy > ROW_QUEUE_MAX)
-		(void)context_query(ctx, sql, STATEMENT_ROW_QUEUE, &rows, &(struct error){0}, NULL);
+		(void)context_query(ctx, sql, STATEMENT_ROW_QUEUE, &rows, &(struct error){0}, nullptr);
 	return number_or(sql_value(&rows, 0, "Value"), busy) > ROW_QUEUE_MAX;
 }
 
@@ -80,7 +80,7 @@ static void blockers_read(struct context *ctx, struct sql *sql, enum statement s
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (dialect_statement(ctx->dialect, statement))
-		(void)context_query(ctx, sql, statement, &rows, &(struct error){0}, NULL);
+		(void)context_query(ctx, sql, statement, &rows, &(struct error){0}, nullptr);
 	for (size_t i = 0; i < rows.rows; i++) {
 		struct session *session = session_find(sessions, sql_value(&rows, i, "id"));
 		enum blocking blocking = str_equal(sql_value(&rows, i, "strong"), "1") ? BLOCKING_EXCLUSIVE : BLOCKING_SHARED;
@@ -95,7 +95,7 @@ bool session_list_read(struct context *ctx, struct sql *sql, struct session_list
 {
 	const struct sql_rows *rows = &ret->rows;
 	*ret = (struct session_list){0};
-	if (context_query(ctx, sql, STATEMENT_SESSION_LIST, &ret->rows, &(struct error){0}, NULL) != SQL_OK || !rows->rows)
+	if (context_query(ctx, sql, STATEMENT_SESSION_LIST, &ret->rows, &(struct error){0}, nullptr) != SQL_OK || !rows->rows)
 		return false;
 	ret->sessions = (struct sessions){.items = mem_alloc(rows->rows * sizeof(struct session)), .count = rows->rows};
 	for (size_t i = 0; i < rows->rows; i++) {
@@ -127,12 +127,12 @@ char *session_list_head(struct context *ctx, struct sql *sql, uint64_t queue_s, 
 {
 	_cleanup_(session_list_clear) struct session_list list = {0};
 	if (!session_list_read(ctx, sql, &list))
-		return NULL;
+		return nullptr;
 	if (!list.crowded)
 		blockers_read(ctx, sql, STATEMENT_ROW_BLOCKERS, &list.sessions);
 	blockers_read(ctx, sql, STATEMENT_TABLE_BLOCKERS, &list.sessions);
 	char *head = sessions_head(&list.sessions, queue_s);
-	_cleanup_free_ char *id = head ? str_ndup(head, strcspn(head, " ")) : NULL;
+	_cleanup_free_ char *id = head ? str_ndup(head, strcspn(head, " ")) : nullptr;
 	const struct session *session = session_find(&list.sessions, id);
 	if (ret_ours)
 		*ret_ours = session && session->owner == SESSION_OF_AGENT;

@@ -48,7 +48,7 @@ static char *line_of(const struct attr_values *values, const char *attribute, ui
 static void ask_delay(struct context *ctx)
 {
 	struct attr_values values = {0};
-	_cleanup_free_ char *name = permanent_name(ctx, "delay"), *text = NULL;
+	_cleanup_free_ char *name = permanent_name(ctx, "delay"), *text = nullptr;
 	uint64_t delay_ms = 0;
 	if (permanent_read(ctx, name, &values))
 		return;
@@ -94,7 +94,7 @@ bool witness_is_marked(struct context *ctx, bool ask)
 /* With fewer than three instances there is no place for a witness, and a missing node counts as a database node. */
 static void witnesses_observe(const struct context *ctx, struct facts *facts)
 {
-	_cleanup_free_ char *names = ctx->config.instance.clone_max > 2 ? store_read(ctx->witnesses_file, PERMANENT_MAX) : NULL;
+	_cleanup_free_ char *names = ctx->config.instance.clone_max > 2 ? store_read(ctx->witnesses_file, PERMANENT_MAX) : nullptr;
 	for (const char *at = names ? names : ""; *at; at += strspn(at, " ")) {
 		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " "));
 		if (!str_equal(name, ctx->config.instance.node))
@@ -121,14 +121,14 @@ static void ask(struct context *ctx)
 
 void sources_observe(struct context *ctx, bool peers, struct facts *facts)
 {
-	_cleanup_free_ char *line = NULL;
+	_cleanup_free_ char *line = nullptr;
 	struct error ignored;
 	struct fields fields;
 	ctx->sources_known = file_read(ctx->sources_file, PERMANENT_MAX, &line, &ignored) == 0 && line;
 	if (peers && !ctx->sources_asked && (permanent_due(ctx) || !ctx->sources_known)) {
 		ask(ctx);
 		free(line);
-		line = NULL;
+		line = nullptr;
 		ctx->sources_known = file_read(ctx->sources_file, PERMANENT_MAX, &line, &ignored) == 0 && line;
 	}
 	/* A line that cannot be read says nothing: not that nobody is a leaf. */
@@ -145,8 +145,8 @@ void sources_observe(struct context *ctx, bool peers, struct facts *facts)
 	fields_clear(&fields);
 	witnesses_observe(ctx, facts);
 	if (ctx->witness || facts_indispensable(&ctx->config, facts))
-		str_set(&facts->source, NULL);
-	_cleanup_free_ char *delay = NULL;
+		str_set(&facts->source, nullptr);
+	_cleanup_free_ char *delay = nullptr;
 	if (facts->source && file_read(ctx->delay_file, 32, &delay, &ignored) == 0 && delay)
 		(void)parse_u64(delay, 0, INT32_MAX, &facts->delay_s);
 }

@@ -42,9 +42,9 @@ static bool lost_in_refusal(const struct context *ctx, uint64_t interval_ms, uin
 /* The file: interval and role. */
 static enum teller teller_now(const struct context *ctx, enum role role)
 {
-	_cleanup_free_ char *before = NULL,
+	_cleanup_free_ char *before = nullptr,
 			    *now = str_printf("%llu %s", (unsigned long long)ctx->config.instance.interval_ms, role_name(role));
-	const char *rest = NULL;
+	const char *rest = nullptr;
 	struct error ignored;
 	uint64_t interval_ms = 0, age_ms = 0, own_ms = 0;
 	bool ran = file_age_ms(ctx->listener_file, &own_ms) && own_ms < silence_ms(ctx, ctx->config.instance.interval_ms);
@@ -144,7 +144,7 @@ static void monitor_note(const struct context *ctx, enum note_id note, bool degr
 	if (degraded)
 		strbuf_addf(&list, "%llu ", (unsigned long long)own_ms);
 	if (list.text)
-		(void)note_set(ctx, note, list.text, NULL);
+		(void)note_set(ctx, note, list.text, nullptr);
 	else if (text)
 		note_remove(ctx, note);
 }
@@ -199,8 +199,8 @@ static bool result_is_hidden_soon(const struct context *ctx)
 struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 {
 	struct error ignored;
-	_cleanup_free_ char *text = NULL, *said = NULL;
-	const char *before = NULL;
+	_cleanup_free_ char *text = nullptr, *said = nullptr;
+	const char *before = nullptr;
 	bool promoted = verdict.code == OCF_DEGRADED_PROMOTED || verdict.code == OCF_RUNNING_PROMOTED;
 	bool degraded = verdict.code == OCF_DEGRADED_PROMOTED || verdict.code == OCF_DEGRADED;
 	struct verdict well = verdict_done(promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS, "%s", "");
@@ -235,14 +235,14 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 		(void)store_write(ctx, ctx->said_file, said ? said : "", &ignored);
 	else if (str_equal(text, "") && note_age_ms(ctx, NOTE_SAID) >= OVER_MS)
 		degraded_result_delete(ctx);
-	publish_problem(ctx, degraded && same && result_is_hidden_soon(ctx) ? verdict.reason : NULL, false);
+	publish_problem(ctx, degraded && same && result_is_hidden_soon(ctx) ? verdict.reason : nullptr, false);
 	pending_tend(ctx, promoted, told);
 	return told ? verdict : well;
 }
 
 void tell_stopped(struct context *ctx)
 {
-	publish_problem(ctx, NULL, true);
+	publish_problem(ctx, nullptr, true);
 	pending_delete(ctx, NOTE_DEGRADED_PRIMARY);
 	pending_delete(ctx, NOTE_DEGRADED_REPLICA);
 }
@@ -250,6 +250,6 @@ void tell_stopped(struct context *ctx)
 void tell_anew(struct context *ctx)
 {
 	published_forget(ctx);
-	publish_problem(ctx, NULL, true);
+	publish_problem(ctx, nullptr, true);
 	store_remove(ctx->said_file);
 }

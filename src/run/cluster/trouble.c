@@ -38,7 +38,7 @@ static char *asides_list(const struct context *ctx)
 	struct strbuf out = {0};
 	_cleanup_free_ char *pattern = str_printf("%s*", ctx->aside_prefix);
 	glob_t found = {0};
-	if (glob(pattern, 0, NULL, &found) == 0)
+	if (glob(pattern, 0, nullptr, &found) == 0)
 		for (size_t i = found.gl_pathc > ASIDE_MAX ? found.gl_pathc - ASIDE_MAX : 0; i < found.gl_pathc; i++)
 			strbuf_addf(&out, "%s%s", out.length ? " " : "", found.gl_pathv[i] + strlen(ctx->aside_prefix));
 	globfree(&found);
@@ -70,7 +70,7 @@ static void promotion_say(struct context *ctx, const struct facts *facts, bool r
 
 static const char *behind_number(const char *text)
 {
-	return text ? text + strspn(text, "0123456789 ") : NULL;
+	return text ? text + strspn(text, "0123456789 ") : nullptr;
 }
 
 /* A primary has said that as its trouble; a replica is none the worse for it. */
@@ -84,12 +84,12 @@ static void notes_say(struct context *ctx, const struct facts *facts, bool renew
 	_cleanup_free_ char *state = archives ? str_printf("%s %llu", fails ? "failing" : "ok", (unsigned long long)status.backup_s)
 					      : str_dup(""),
 			    *before = attribute_published(ctx, ATTRIBUTE_ARCHIVE);
-	_cleanup_free_ char *failure = archives ? note_get(ctx, NOTE_BACKUP_FAILURE) : NULL;
+	_cleanup_free_ char *failure = archives ? note_get(ctx, NOTE_BACKUP_FAILURE) : nullptr;
 	_cleanup_free_ char *upgrade = note_get(ctx, NOTE_UPGRADE_FAILURE), *keys = note_get(ctx, NOTE_KEYS),
 			    *power = note_get(ctx, NOTE_POWER_SAFETY), *tls = tls_shortfall(ctx, facts);
-	const char *late = fails && !status.primary ? why.sentence : NULL, *first = "";
+	const char *late = fails && !status.primary ? why.sentence : nullptr, *first = "";
 	const char *const notes[] = {delay, late, restart_pending(ctx), upgrade, behind_number(failure), behind_number(keys), power, tls};
-	for (size_t i = 0; i < ARRAY_LENGTH(notes) && !*first; i++)
+	for (size_t i = 0; i < countof(notes) && !*first; i++)
 		first = notes[i] ? notes[i] : "";
 	promotion_say(ctx, facts, renew);
 	attribute_publish(ctx, ATTRIBUTE_NOTE, first, renew);
@@ -128,7 +128,7 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	if (renew || !str_equal(stamp, before))
 		attribute_publish(ctx, ATTRIBUTE_RECEIVES, stamp, true);
 	notes_say(ctx, facts, renew);
-	_cleanup_free_ char *unready = facts->local_role == ROLE_REPLICA ? note_get(ctx, NOTE_REHEARSAL) : NULL;
+	_cleanup_free_ char *unready = facts->local_role == ROLE_REPLICA ? note_get(ctx, NOTE_REHEARSAL) : nullptr;
 	attribute_publish(ctx, ATTRIBUTE_UNREADY, unready, renew);
 	_cleanup_free_ char *until = note_get(ctx, NOTE_TLS_UNTIL), *until_before = attribute_published(ctx, ATTRIBUTE_CERTIFICATE);
 	if (renew || !str_equal(until ? until : "", until_before))
@@ -180,7 +180,7 @@ bool explain_stall(struct context *ctx, const struct facts *facts, const char *m
 char *explain_others(struct context *ctx)
 {
 	struct attr_values said = {0};
-	char *text = NULL;
+	char *text = nullptr;
 	(void)attribute_query(ctx->config.instance.resource, ATTRIBUTE_TROUBLE, ctx->deadline_ms, &said);
 	for (size_t i = 0; i < said.count && !text; i++)
 		if (!str_empty(said.items[i].value) && !str_equal(said.items[i].node, ctx->config.instance.node))

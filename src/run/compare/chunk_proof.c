@@ -27,7 +27,7 @@ struct sum {
 
 static void sum_clear(struct sum *sum)
 {
-	str_set(&sum->text, NULL);
+	str_set(&sum->text, nullptr);
 }
 
 static struct sum sum_answered(const struct session *session)
@@ -54,7 +54,7 @@ static uint64_t sums_compare(struct sessions *sessions, uint64_t nodes, const st
 		if (!str_equal(wanted->text, found.text))
 			*ret_differing |= NODE_BIT(i);
 	}
-	sessions_drop(sessions, nodes & ~left, UNCOMPARED_UNREADABLE, NULL);
+	sessions_drop(sessions, nodes & ~left, UNCOMPARED_UNREADABLE, nullptr);
 	return left;
 }
 
@@ -69,7 +69,7 @@ static void findings_set(struct compare_step *step, uint64_t nodes, enum compare
 /* Lets the nodes drop out if the reference's locking reads leave gaps open, so that a missing row could come and go. */
 static uint64_t gaps_locked(struct sessions *sessions, uint64_t nodes)
 {
-	_cleanup_free_ char *question = compare_query(&sessions->reference.version, QUERY_LOCKS_GAPS, NULL, 0);
+	_cleanup_free_ char *question = compare_query(&sessions->reference.version, QUERY_LOCKS_GAPS, nullptr, 0);
 	if (!question)
 		return nodes;
 	nodes = sessions_ask(sessions, nodes, ASK_REFERENCE, question);
@@ -137,7 +137,7 @@ static uint64_t row_prove(struct sessions *sessions, uint64_t nodes, const struc
 		decided |= (answered & ~differing) | *ret_differing;
 		nodes = (differing | nodes_with_cause(sessions, nodes & ~answered, UNCOMPARED_LAG)) & ~decided;
 	}
-	sessions_drop(sessions, nodes, UNCOMPARED_LAG, NULL);
+	sessions_drop(sessions, nodes, UNCOMPARED_LAG, nullptr);
 	return decided;
 }
 
@@ -146,13 +146,13 @@ static void suspects_prove(struct sessions *sessions, uint64_t nodes, const stru
 			   struct compare_step *step)
 {
 	uint64_t deadline_ms = clock_now_ms() + PINNING_MS, pinned = nodes, open = suspects->incomplete & nodes;
-	sessions_drop(sessions, nodes, UNCOMPARED_CHANGING, NULL);
+	sessions_drop(sessions, nodes, UNCOMPARED_CHANGING, nullptr);
 	for (size_t at = 0; at < suspects->count; at++) {
 		const struct suspect *suspect = &suspects->items[at];
 		_cleanup_free_ char *condition = layout_row(&table->layout, suspect->key);
 		uint64_t asked = condition && clock_left_ms(deadline_ms) ? suspect->nodes & pinned : 0, differing;
 		uint64_t too_far = suspect->is_hot ? sessions_far(sessions, suspect->nodes & nodes) : 0;
-		sessions_drop(sessions, too_far, UNCOMPARED_FAR, NULL);
+		sessions_drop(sessions, too_far, UNCOMPARED_FAR, nullptr);
 		uint64_t decided = row_prove(sessions, asked & ~too_far, table, condition, deadline_ms, step, &differing);
 		open |= suspect->nodes & nodes & ~decided;
 		FOR_EACH_NODE (i, differing) {
@@ -271,7 +271,7 @@ static void keyless_prove(struct sessions *sessions, uint64_t nodes, const struc
 		stands_still = stands_still && str_equal(wanted.text, first->text);
 	}
 	if (first->rows > KEYLESS_PIN_ROWS_MAX || !stands_still) {
-		sessions_drop(sessions, nodes, first->rows > KEYLESS_PIN_ROWS_MAX ? UNCOMPARED_NO_KEY : UNCOMPARED_CHANGING, NULL);
+		sessions_drop(sessions, nodes, first->rows > KEYLESS_PIN_ROWS_MAX ? UNCOMPARED_NO_KEY : UNCOMPARED_CHANGING, nullptr);
 		return;
 	}
 	nodes = row_prove(sessions, nodes, table, range, clock_now_ms() + PINNING_MS, step, &differing);

@@ -53,9 +53,9 @@ static const struct peer_facts *reference_find(const struct context *ctx, const 
 {
 	const char *ready[RESULTS_NODES_MAX], *own = ctx->config.instance.node;
 	if (facts->local_role == ROLE_PRIMARY)
-		return roster_is_readable(roster, own) ? facts_find(&roster->facts, own) : NULL;
+		return roster_is_readable(roster, own) ? facts_find(&roster->facts, own) : nullptr;
 	size_t count = roster_replicas(roster, ready);
-	return follows_old_primary(facts) && leads_adoption(ctx, ready, count) ? &facts->site : NULL;
+	return follows_old_primary(facts) && leads_adoption(ctx, ready, count) ? &facts->site : nullptr;
 }
 
 static void comparer_tend(struct context *ctx, const struct facts *facts, const struct roster *roster, struct compare_results *results,
@@ -171,7 +171,7 @@ void compare_tend(struct context *ctx, const struct facts *facts, bool is_open, 
 	bool may_compare = ctx->config.compare_data && (is_open || follows_old_primary(facts));
 	bool runs = worker_runs(ctx, WORKER_COMPARER);
 	if (runs && may_compare)
-		(void)note_set(ctx, NOTE_COMPARE_PERMIT, comparing_is_permitted(facts) ? COMPARE_PERMITTED : "no", NULL);
+		(void)note_set(ctx, NOTE_COMPARE_PERMIT, comparing_is_permitted(facts) ? COMPARE_PERMITTED : "no", nullptr);
 	else if (runs)
 		comparer_end(ctx);
 	if (facts->drift && is_open)

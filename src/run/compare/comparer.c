@@ -369,7 +369,7 @@ static int comparer_main(void *data)
 void comparer_start(struct context *ctx, const struct peer_facts *reference)
 {
 	struct comparer comparer = {.ctx = ctx, .reference = reference};
-	(void)note_set(ctx, NOTE_COMPARE_PERMIT, COMPARE_PERMITTED, NULL);
+	(void)note_set(ctx, NOTE_COMPARE_PERMIT, COMPARE_PERMITTED, nullptr);
 	(void)worker_start(ctx, WORKER_COMPARER, reference->name, comparer_main, &comparer);
 }
 

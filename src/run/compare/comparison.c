@@ -176,9 +176,9 @@ static const char *key_unstamped(const struct layout *layout, const char *stampe
 {
 	_cleanup_free_ char *stamp = key_stamped(layout, "");
 	if (!stamped || !str_starts(stamped, stamp))
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *condition = layout_row(layout, stamped + strlen(stamp));
-	return condition ? stamped + strlen(stamp) : NULL;
+	return condition ? stamped + strlen(stamp) : nullptr;
 }
 
 /* Finds the last key of the chunk after `after`. *ret_last stays NULL if the chunk is the rest of the table. While the keys are dense
@@ -191,12 +191,12 @@ static uint64_t bound_find(struct comparison *comparison, uint64_t nodes, const 
 		*ret_last = layout_key_above(layout, after, comparison->chunk_rows);
 	if (*ret_last || !layout->key_length)
 		return nodes;
-	_cleanup_free_ char *rest = layout_range(layout, after, NULL), *query = layout_bound_query(layout, rest, comparison->chunk_rows);
+	_cleanup_free_ char *rest = layout_range(layout, after, nullptr), *query = layout_bound_query(layout, rest, comparison->chunk_rows);
 	nodes = sessions_ask(sessions, nodes, ASK_REFERENCE, query);
 	if (!nodes || sessions->reference.answer.rows == 0)
 		return nodes;
 	const char *last = session_found(&sessions->reference);
-	_cleanup_free_ char *condition = last ? layout_row(layout, last) : NULL;
+	_cleanup_free_ char *condition = last ? layout_row(layout, last) : nullptr;
 	if (!condition || str_equal(last, after)) {
 		sessions_drop(sessions, nodes, UNCOMPARED_UNREADABLE, "its keys cannot be written as literals");
 		return 0;
@@ -240,7 +240,7 @@ static void chunk_compare(struct comparison *comparison, uint64_t nodes, const c
 {
 	const struct layout *layout = &comparison->table.layout;
 	const char *after = key_unstamped(layout, stamped_key);
-	_cleanup_free_ char *last = NULL;
+	_cleanup_free_ char *last = nullptr;
 	nodes = bound_find(comparison, nodes, after, step, &last);
 	if (!nodes)
 		return;
@@ -294,8 +294,8 @@ static bool chunk_cut_off(struct comparison *comparison, uint64_t nodes, struct 
 	FOR_EACH_NODE (i, nodes)
 		if (step->findings[i].outcome == COMPARE_EQUAL)
 			step->findings[i].outcome = COMPARE_NOT_COMPARED;
-	sessions_drop(sessions, nodes, UNCOMPARED_CUT_OFF, NULL);
-	str_set(&step->next.key, NULL);
+	sessions_drop(sessions, nodes, UNCOMPARED_CUT_OFF, nullptr);
+	str_set(&step->next.key, nullptr);
 	return true;
 }
 
@@ -337,7 +337,7 @@ static bool table_step(struct comparison *comparison, uint64_t nodes, const char
 	struct compared_table *table = &comparison->table;
 	bool is_table = true;
 	for (int ddl_tries = 1; nodes; nodes = nodes_undecided(step, nodes)) {
-		str_set(&step->next.key, NULL);
+		str_set(&step->next.key, nullptr);
 		uint64_t alike = table_compare(&comparison->sessions, nodes, table, step->findings, &is_table);
 		uint64_t tried_rows = comparison->chunk_rows;
 		if (!is_table)
@@ -378,7 +378,7 @@ static bool listed_step(struct comparison *comparison, uint64_t nodes, const str
 {
 	struct compare_place *place = &step->next;
 	bool goes_on = place->key && str_equal(place->schema, listed->schema) && str_equal(place->table, listed->name);
-	_cleanup_free_ char *key = goes_on ? str_dup(place->key) : NULL;
+	_cleanup_free_ char *key = goes_on ? str_dup(place->key) : nullptr;
 	compare_place_clear(place);
 	*place = (struct compare_place){.schema = str_dup(listed->schema), .table = str_dup(listed->name)};
 	table_enter(comparison, listed, !goes_on);
@@ -437,7 +437,7 @@ void comparison_step(struct comparison *comparison, const struct compare_place *
 		nodes |= NODE_BIT(i) & ~comparison->left_out;
 	sessions->waited_ms = 0;
 	nodes = sessions_connect(sessions, nodes);
-	sessions_drop(sessions, nodes, UNCOMPARED_UNKNOWN, NULL);
+	sessions_drop(sessions, nodes, UNCOMPARED_UNKNOWN, nullptr);
 
 	if (catalog_update(comparison, &nodes, !place->table)) {
 		const struct listed_table *listed = catalog_find(&comparison->catalog, &step.next);

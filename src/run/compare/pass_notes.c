@@ -19,7 +19,7 @@ void place_store(const struct context *ctx, const struct compare_results *result
 {
 	_cleanup_free_ char *heading = place_heading(results), *word = compare_place_format(place, true);
 	_cleanup_free_ char *text = str_printf("%s%s", heading, word);
-	if (!place->key || note_set(ctx, NOTE_COMPARE_PLACE, text, NULL))
+	if (!place->key || note_set(ctx, NOTE_COMPARE_PLACE, text, nullptr))
 		note_remove(ctx, NOTE_COMPARE_PLACE);
 }
 
@@ -42,7 +42,7 @@ static void keys_append(const struct context *ctx, const char *lines)
 	size_t length = strlen(text);
 	if (length > KEYS_BYTES)
 		kept = strchr(text + length - KEYS_BYTES, '\n') + 1;
-	(void)note_set(ctx, NOTE_DIFFERING_KEYS, kept, NULL);
+	(void)note_set(ctx, NOTE_DIFFERING_KEYS, kept, nullptr);
 }
 
 static void finding_lines_add(struct strbuf *lines, const char *heading, const struct compare_finding *finding)
@@ -63,7 +63,7 @@ void differences_note(const struct context *ctx, const struct compare_step *step
 			continue;
 		char stamp[17];
 		clock_stamp(stamp);
-		const struct compare_place place = {step->schema, step->table, NULL};
+		const struct compare_place place = {step->schema, step->table, nullptr};
 		_cleanup_free_ char *table = results_table_name(&place);
 		_cleanup_free_ char *heading = str_printf("%s %s differs from %s in %s", stamp, names[i], reference, table);
 		finding_lines_add(&lines, heading, finding);

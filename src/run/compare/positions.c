@@ -14,7 +14,7 @@ enum {
 static bool has_query(const struct sessions *sessions, enum compare_query query)
 {
 	_cleanup_free_ char *text = compare_query(&sessions->reference.version, query, &(struct statement_arg){"set", ""}, 1);
-	return text != NULL;
+	return text != nullptr;
 }
 
 /* Reads into *ret the transactions whose rows may be visible on one server: the reference, or the only one of `nodes`. Those that are
@@ -23,12 +23,12 @@ static uint64_t visible_read(struct sessions *sessions, uint64_t nodes, struct s
 {
 	bool is_reference = server == &sessions->reference, has_owned = has_query(sessions, QUERY_OWNED);
 	enum asked asked = is_reference ? ASK_REFERENCE : ASK_NODES;
-	_cleanup_gtid_ struct gtid_set *owned = NULL;
+	_cleanup_gtid_ struct gtid_set *owned = nullptr;
 	if (has_owned) {
-		nodes = sessions_query(sessions, nodes, asked, QUERY_OWNED, NULL);
+		nodes = sessions_query(sessions, nodes, asked, QUERY_OWNED, nullptr);
 		owned = compare_owned_parse(session_found(server));
 	}
-	nodes = sessions_query(sessions, nodes, asked, is_reference ? QUERY_POSITION : QUERY_APPLIED, NULL);
+	nodes = sessions_query(sessions, nodes, asked, is_reference ? QUERY_POSITION : QUERY_APPLIED, nullptr);
 	*ret = gtid_set_parse(server->version.flavour, session_found(server));
 	if (*ret && (!has_owned || gtid_set_add(*ret, owned)))
 		return nodes;
@@ -59,14 +59,14 @@ static uint64_t position_poll(struct sessions *sessions, uint64_t nodes, const c
 
 uint64_t positions_await(struct sessions *sessions, uint64_t nodes)
 {
-	nodes = sessions_query(sessions, nodes, ASK_REFERENCE, QUERY_POSITION, NULL);
+	nodes = sessions_query(sessions, nodes, ASK_REFERENCE, QUERY_POSITION, nullptr);
 	const char *set = session_found(&sessions->reference);
 	return position_await(sessions, nodes, set ? set : "", CATCH_UP_S);
 }
 
 uint64_t positions_await_held(struct sessions *sessions, uint64_t nodes)
 {
-	_cleanup_gtid_ struct gtid_set *visible = NULL;
+	_cleanup_gtid_ struct gtid_set *visible = nullptr;
 	nodes = visible_read(sessions, nodes, &sessions->reference, &visible);
 	if (!nodes)
 		return 0;
@@ -78,15 +78,15 @@ uint64_t positions_await_held(struct sessions *sessions, uint64_t nodes)
  * it waits for the very row that is held, and the node may have that transaction already. */
 static uint64_t contained_await(struct sessions *sessions, size_t index)
 {
-	_cleanup_gtid_ struct gtid_set *visible = NULL;
+	_cleanup_gtid_ struct gtid_set *visible = nullptr;
 	uint64_t node = visible_read(sessions, NODE_BIT(index), &sessions->nodes[index], &visible), deadline_ms = clock_now_ms() + HELD_MS;
-	while (sessions_query(sessions, node, ASK_REFERENCE, QUERY_HISTORY, NULL)) {
+	while (sessions_query(sessions, node, ASK_REFERENCE, QUERY_HISTORY, nullptr)) {
 		_cleanup_gtid_ struct gtid_set *history =
 		    gtid_set_parse(sessions->reference.version.flavour, session_found(&sessions->reference));
 		if (gtid_set_contains(history, visible))
 			return node;
 		if (!clock_left_ms(deadline_ms)) {
-			sessions_drop(sessions, node, UNCOMPARED_OTHER_SOURCE, NULL);
+			sessions_drop(sessions, node, UNCOMPARED_OTHER_SOURCE, nullptr);
 			break;
 		}
 		sessions_pause(sessions, POLL_MS);
@@ -108,7 +108,7 @@ uint64_t positions_trusted(struct sessions *sessions, uint64_t nodes)
 		return 0;
 	const char *stopped = dialect_statement(dialect_for(&sessions->reference.version), STATEMENT_REPLICATION_STOPPED);
 	nodes = sessions_ask(sessions, nodes, ASK_NODES, stopped);
-	nodes = sessions_demand(sessions, nodes, NULL, UNCOMPARED_LAG);
-	nodes = sessions_query(sessions, nodes, ASK_NODES, QUERY_FILTERED, NULL);
+	nodes = sessions_demand(sessions, nodes, nullptr, UNCOMPARED_LAG);
+	nodes = sessions_query(sessions, nodes, ASK_NODES, QUERY_FILTERED, nullptr);
 	return sessions_demand(sessions, nodes, "0", UNCOMPARED_FILTERED);
 }

@@ -40,7 +40,7 @@ void compared_reads_load(const struct context *ctx, struct compared_reads *ret)
 	if (ret->serial == copy_serial)
 		return;
 	_cleanup_free_ char *text = compared_reads_format(ret);
-	(void)note_set(ctx, NOTE_COMPARED_READS, text, NULL);
+	(void)note_set(ctx, NOTE_COMPARED_READS, text, nullptr);
 }
 
 /* Adds what is pending to the newest count, and publishes that. */
@@ -52,7 +52,7 @@ static void pending_publish(struct reads_counter *counter)
 	compared_reads_merge(&all, &counter->pending);
 	all.serial = serial_after(all.serial);
 	_cleanup_free_ char *text = compared_reads_format(&all);
-	(void)note_set(counter->ctx, NOTE_COMPARED_READS, text, NULL);
+	(void)note_set(counter->ctx, NOTE_COMPARED_READS, text, nullptr);
 	(void)attribute_set(counter->ctx, ATTRIBUTE_COMPARED_READS, text, attributes_deadline_ms(counter->ctx), &ignored);
 	counter->pending.table_count = 0;
 	for (size_t i = 0; i < counter->pending.server_count; i++)
@@ -64,10 +64,10 @@ static void pending_publish(struct reads_counter *counter)
 static int server_ask(struct reads_counter *counter, const struct peer_facts *server)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error ignored;
 	if (context_connect_peer(counter->ctx, server, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK)
-		(void)context_query(counter->ctx, sql, STATEMENT_CACHE_STATUS, &rows, &ignored, "name", "Uptime", NULL);
+		(void)context_query(counter->ctx, sql, STATEMENT_CACHE_STATUS, &rows, &ignored, "name", "Uptime", nullptr);
 	sql_close(sql);
 	uint64_t uptime_s = number_or(sql_value(&rows, 0, "Value"), UINT64_MAX);
 	return uptime_s == UINT64_MAX ? -1 : compared_reads_server(&counter->pending, server->address, uptime_s, clock_wall_s());
@@ -83,7 +83,7 @@ struct reads_counter *reads_counter_open(struct context *ctx, const struct peer_
 					 size_t node_count, const struct compare_place *place, bool is_hurried)
 {
 	if (!ctx->config.warm_rate)
-		return NULL;
+		return nullptr;
 	struct reads_counter *counter = mem_alloc(sizeof(*counter));
 	counter->ctx = ctx;
 	counter->nodes = mem_alloc((node_count + 1) * sizeof(*counter->nodes));

@@ -9,7 +9,7 @@
 int results_published_take(const struct context *ctx, struct compare_results *newest, struct error *err)
 {
 	static const enum attribute attributes[] = {ATTRIBUTE_COMPARED_BY_HAND, ATTRIBUTE_COMPARED};
-	for (size_t n = 0; n < ARRAY_LENGTH(attributes); n++) {
+	for (size_t n = 0; n < countof(attributes); n++) {
 		struct attr_values values = {0};
 		if (attribute_query(ctx->config.instance.resource, attributes[n], attributes_deadline_ms(ctx), &values))
 			return error_set(err, OCF_ERR_GENERIC, "the node attributes cannot be read");
@@ -38,7 +38,7 @@ void results_store(const struct context *ctx, const struct compare_results *resu
 {
 	_cleanup_free_ char *text = results_format(results), *before = note_get(ctx, NOTE_COMPARED);
 	if (!str_equal(text, before))
-		(void)store_write_durably(ctx, note_path(ctx, NOTE_COMPARED), text, NULL);
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_COMPARED), text, nullptr);
 }
 
 void results_fetch(const struct context *ctx)

@@ -64,7 +64,7 @@ const struct peer_facts *roster_replica(const struct roster *roster, const char 
 {
 	const struct peer_facts *node = facts_find(&roster->facts, name);
 	bool is_replica = node && (node->role == ROLE_REPLICA || node->role == ROLE_LEAF);
-	return is_replica && roster_is_readable(roster, name) ? node : NULL;
+	return is_replica && roster_is_readable(roster, name) ? node : nullptr;
 }
 
 size_t roster_replicas(const struct roster *roster, const char *names[static RESULTS_NODES_MAX])

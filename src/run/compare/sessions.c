@@ -23,7 +23,7 @@ enum {
 static void session_close(struct session *session)
 {
 	sql_close(session->sql);
-	session->sql = NULL;
+	session->sql = nullptr;
 	session->in_transaction = session->has_table_lock = false;
 	sql_rows_clear(&session->answer);
 }
@@ -79,7 +79,7 @@ static bool session_receive(struct session *session, uint64_t deadline_ms)
 
 static bool session_query(struct session *session, enum compare_query query)
 {
-	_cleanup_free_ char *statement = compare_query(&session->version, query, NULL, 0);
+	_cleanup_free_ char *statement = compare_query(&session->version, query, nullptr, 0);
 	uint64_t deadline_ms = clock_now_ms() + ANSWER_MS;
 	return session_send(session, statement, deadline_ms) && session_receive(session, deadline_ms);
 }
@@ -95,7 +95,7 @@ bool session_read(struct session *session, const char *statement)
 
 bool session_list(struct session *session, enum compare_query query)
 {
-	_cleanup_free_ char *statement = compare_query(&session->version, query, NULL, 0);
+	_cleanup_free_ char *statement = compare_query(&session->version, query, nullptr, 0);
 	return session_read(session, statement);
 }
 
@@ -118,7 +118,7 @@ static bool session_prepare(struct session *session)
 {
 	const char *info = sql_server_info(session->sql);
 	if (!info || !server_version_parse(info, &session->version) || !dialect_for(&session->version)) {
-		session_blame(session, UNCOMPARED_SERIES, NULL);
+		session_blame(session, UNCOMPARED_SERIES, nullptr);
 		return false;
 	}
 	session->round_trip_ms = ANSWER_MS;
@@ -148,7 +148,7 @@ static bool session_connect(struct sessions *sessions, struct session *session)
 	if (!session->sql && !clock_left_ms(deadline_ms))
 		session->retry_ms = clock_now_ms() + RETRY_MS;
 	sessions->waited_ms += clock_now_ms() - began_ms;
-	return session->sql != NULL;
+	return session->sql != nullptr;
 }
 
 void sessions_drop(struct sessions *sessions, uint64_t nodes, enum uncompared_cause cause, const char *detail)
@@ -181,7 +181,7 @@ uint64_t sessions_connect(struct sessions *sessions, uint64_t nodes)
 		if (same_series(&node->version, &sessions->reference.version))
 			left |= NODE_BIT(i);
 		else
-			session_blame(node, UNCOMPARED_SERIES, NULL);
+			session_blame(node, UNCOMPARED_SERIES, nullptr);
 	}
 	return left;
 }
@@ -261,7 +261,7 @@ uint64_t sessions_demand(struct sessions *sessions, uint64_t nodes, const char *
 	FOR_EACH_NODE (i, nodes)
 		if (str_equal(session_found(&sessions->nodes[i]), found))
 			left |= NODE_BIT(i);
-	sessions_drop(sessions, nodes & ~left, cause, NULL);
+	sessions_drop(sessions, nodes & ~left, cause, nullptr);
 	return left;
 }
 
@@ -282,12 +282,12 @@ uint64_t sessions_begin(struct sessions *sessions, uint64_t nodes, enum asked as
 		FOR_EACH_NODE (i, nodes)
 			sessions->nodes[i].in_transaction = true;
 	nodes = sessions_ask(sessions, nodes, asked, limit);
-	return sessions_query(sessions, nodes, asked, query, NULL);
+	return sessions_query(sessions, nodes, asked, query, nullptr);
 }
 
 uint64_t sessions_end(struct sessions *sessions, uint64_t nodes)
 {
-	_cleanup_free_ char *end = compare_query(&sessions->reference.version, QUERY_END, NULL, 0),
+	_cleanup_free_ char *end = compare_query(&sessions->reference.version, QUERY_END, nullptr, 0),
 			    *limit = idle_limit(sessions, RESTING_S);
 	bool reference_began = sessions->reference.in_transaction, reference_ended = reference_began;
 	uint64_t began = 0, connected = 0;

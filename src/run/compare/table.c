@@ -27,7 +27,7 @@ void compared_table_name(struct compared_table *table, const char *schema, const
 
 void table_forget(struct compared_table *table)
 {
-	str_set(&table->printed, NULL);
+	str_set(&table->printed, nullptr);
 	layout_clear(&table->layout);
 	table->alike = 0;
 }
@@ -83,7 +83,7 @@ static uint64_t nodes_of_kind(const struct sessions *sessions, uint64_t nodes, e
 static char *printed_answered(const struct session *session)
 {
 	const char *printed = sql_value(&session->answer, 0, "Create Table");
-	return printed ? definition_without_counter(printed) : NULL;
+	return printed ? definition_without_counter(printed) : nullptr;
 }
 
 static bool was_refused_as_missing(const struct session *session)
@@ -161,7 +161,7 @@ static uint64_t describe(struct sessions *sessions, uint64_t nodes, struct sessi
 	description_parse(ret, server->version.flavour);
 	if (ret->printed && ret->column_rows.rows)
 		return nodes;
-	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, NULL);
+	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, nullptr);
 	return 0;
 }
 
@@ -172,7 +172,7 @@ static uint64_t definition_hold(struct sessions *sessions, uint64_t nodes, const
 	_cleanup_free_ char *printed = printed_answered(&sessions->reference);
 	if (str_equal(printed, table->printed))
 		return nodes;
-	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, NULL);
+	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, nullptr);
 	return 0;
 }
 
@@ -185,10 +185,10 @@ static uint64_t table_lock(struct sessions *sessions, uint64_t nodes, const stru
 		sessions_drop(sessions, nodes, UNCOMPARED_CHANGING,
 			      "the replication account lacks LOCK TABLES; `systole accounts` grants it");
 	reference->has_table_lock = locked;
-	locked = sessions_query(sessions, locked, ASK_REFERENCE, QUERY_ALL_LOGGED, NULL);
+	locked = sessions_query(sessions, locked, ASK_REFERENCE, QUERY_ALL_LOGGED, nullptr);
 	if (str_equal(session_found(reference), "1"))
 		return locked;
-	sessions_drop(sessions, locked, UNCOMPARED_CHANGING, NULL);
+	sessions_drop(sessions, locked, UNCOMPARED_CHANGING, nullptr);
 	return 0;
 }
 
@@ -259,7 +259,7 @@ static uint64_t surplus_pin(struct sessions *sessions, size_t index, const struc
 	node = sessions_query(sessions, node, ASK_NODES, QUERY_HOLD, table->args);
 	node = positions_await_contained(sessions, node);
 	if (sessions_query(sessions, node, ASK_REFERENCE, QUERY_HOLD, table->args))
-		sessions_drop(sessions, node, UNCOMPARED_LOCKED, NULL);
+		sessions_drop(sessions, node, UNCOMPARED_LOCKED, nullptr);
 	if (!was_refused_as_missing(&sessions->reference))
 		node = 0;
 	node = positions_await_held(sessions, node);
@@ -276,7 +276,7 @@ static uint64_t differences_prove(struct sessions *sessions, uint64_t nodes, con
 {
 	uint64_t alike = 0;
 	FOR_EACH_NODE (i, nodes) {
-		_cleanup_free_ char *first = NULL, *second = NULL;
+		_cleanup_free_ char *first = nullptr, *second = nullptr;
 		if (!pin(sessions, i, table, &first))
 			continue;
 		if (!first) {
@@ -286,7 +286,7 @@ static uint64_t differences_prove(struct sessions *sessions, uint64_t nodes, con
 		if (!pin(sessions, i, table, &second))
 			continue;
 		if (!str_equal(first, second)) {
-			sessions_drop(sessions, NODE_BIT(i), UNCOMPARED_LOCKED, NULL);
+			sessions_drop(sessions, NODE_BIT(i), UNCOMPARED_LOCKED, nullptr);
 			continue;
 		}
 		str_plain(first, '?');
@@ -304,12 +304,12 @@ static bool unlisted_compare(struct sessions *sessions, uint64_t nodes, const st
 {
 	uint64_t lacking = nodes_of_kind(sessions, nodes, TABLE_UNLISTED) | nodes_of_kind(sessions, nodes, TABLE_NONE);
 	uint64_t having = nodes_of_kind(sessions, nodes, TABLE_COMPARED), closed = nodes_of_kind(sessions, nodes, TABLE_OTHER_ENGINE);
-	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, NULL);
+	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, nullptr);
 	if (sessions_query(sessions, nodes, ASK_REFERENCE, QUERY_HOLD, table->args) || !was_refused_as_missing(&sessions->reference))
 		return true;
 	if (lacking == nodes)
 		return false;
-	sessions_drop(sessions, closed, UNCOMPARED_ENGINE, NULL);
+	sessions_drop(sessions, closed, UNCOMPARED_ENGINE, nullptr);
 	FOR_EACH_NODE (i, lacking)
 		findings[i].outcome = COMPARE_EQUAL;
 	(void)differences_prove(sessions, having, table, surplus_pin, findings);
@@ -349,10 +349,10 @@ uint64_t table_compare(struct sessions *sessions, uint64_t nodes, struct compare
 		return nodes & table->alike;
 	switch (kind_answered(&sessions->reference)) {
 	case TABLE_UNKNOWN:
-		sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, NULL);
+		sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, nullptr);
 		return 0;
 	case TABLE_UNLISTED:
-		sessions_drop(sessions, nodes & table->alike, UNCOMPARED_LOCKED, NULL);
+		sessions_drop(sessions, nodes & table->alike, UNCOMPARED_LOCKED, nullptr);
 		*ret_is_table = unlisted_compare(sessions, unseen, table, findings);
 		return 0;
 	case TABLE_NONE:
@@ -360,7 +360,8 @@ uint64_t table_compare(struct sessions *sessions, uint64_t nodes, struct compare
 		return 0;
 	case TABLE_OTHER_ENGINE:
 		sessions_drop(sessions, nodes,
-			      engine_keeps_no_rows(engine_answered(&sessions->reference)) ? UNCOMPARED_NO_ROWS : UNCOMPARED_ENGINE, NULL);
+			      engine_keeps_no_rows(engine_answered(&sessions->reference)) ? UNCOMPARED_NO_ROWS : UNCOMPARED_ENGINE,
+			      nullptr);
 		return 0;
 	case TABLE_COMPARED:
 		break;

@@ -69,9 +69,9 @@ static int note_compare(const void *a, const void *b)
 
 static enum sql_outcome catalog_read(struct context *ctx, struct catalog *catalog, struct error *err)
 {
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_EVENTS_NOTED, &catalog->rows, err, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_EVENTS_NOTED, &catalog->rows, err, nullptr);
 	catalog->has_table = outcome == SQL_OK;
-	catalog->notes = mem_grow(NULL, catalog->rows.rows + 1, sizeof(*catalog->notes));
+	catalog->notes = mem_grow(nullptr, catalog->rows.rows + 1, sizeof(*catalog->notes));
 	for (size_t i = 0; i < catalog->rows.rows; i++)
 		catalog->notes[i] = (struct note){.name = text_at(&catalog->rows, i, "name"),
 						  .status = !sql_value(&catalog->rows, i, "enabled")  ? EVENT_UNKNOWN
@@ -81,7 +81,7 @@ static enum sql_outcome catalog_read(struct context *ctx, struct catalog *catalo
 	qsort(catalog->notes, catalog->rows.rows, sizeof(*catalog->notes), note_compare);
 	if (outcome != SQL_OK && !sql_table_is_missing(ctx->sql, outcome))
 		return outcome;
-	return context_query(ctx, ctx->sql, STATEMENT_EVENTS, &catalog->events, err, NULL);
+	return context_query(ctx, ctx->sql, STATEMENT_EVENTS, &catalog->events, err, nullptr);
 }
 
 static struct note *note_find(const struct catalog *catalog, const char *name)
@@ -143,13 +143,13 @@ void events_await_resume(const struct context *ctx)
 	note_remove(ctx, NOTE_RESUMED);
 	note_remove(ctx, NOTE_GRANT_TRIED);
 	if (ctx->config.manage_events)
-		(void)note_set(ctx, NOTE_SCHEDULER_DUE, "", NULL);
+		(void)note_set(ctx, NOTE_SCHEDULER_DUE, "", nullptr);
 }
 
 int events_stop(struct context *ctx, struct error *err)
 {
 	events_await_resume(ctx);
-	return context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "OFF", NULL);
+	return context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "OFF", nullptr);
 }
 
 /* --- Noting --- */
@@ -166,14 +166,14 @@ static int note_write(struct context *ctx, struct catalog *catalog, const char *
 	if (!may_change(ctx, catalog))
 		return 0;
 	if (!catalog->has_table &&
-	    (context_do(ctx, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(ctx, STATEMENT_EVENTS_TABLE, err, NULL)))
+	    (context_do(ctx, STATEMENT_MARK_SCHEMA, err, nullptr) || context_do(ctx, STATEMENT_EVENTS_TABLE, err, nullptr)))
 		return -1;
 	catalog->has_table = true;
 	return context_do(ctx, STATEMENT_EVENTS_NOTE, err, "name", name, "on",
 			  status == EVENT_ENABLED ? "1"
 			  : status		  ? "0"
 						  : "NULL",
-			  "seconds", seconds, NULL);
+			  "seconds", seconds, nullptr);
 }
 
 /* Brings systole.event up to date. An event whose status is not known gets a row without one. */
@@ -193,7 +193,7 @@ static int notes_write(struct context *ctx, struct catalog *catalog, bool runs, 
 	}
 	for (size_t i = 0; i < catalog->rows.rows; i++)
 		if (!catalog->notes[i].used && may_change(ctx, catalog) &&
-		    context_do(ctx, STATEMENT_EVENTS_FORGET, err, "name", catalog->notes[i].name, NULL))
+		    context_do(ctx, STATEMENT_EVENTS_FORGET, err, "name", catalog->notes[i].name, nullptr))
 			return -1;
 	return 0;
 }
@@ -203,7 +203,7 @@ void events_await_second(struct context *ctx)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error ignored;
 	bool fresh = false;
-	if (context_query(ctx, ctx->sql, STATEMENT_EVENTS, &rows, &ignored, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_EVENTS, &rows, &ignored, nullptr) != SQL_OK)
 		return;
 	for (size_t i = 0; i < rows.rows; i++)
 		fresh |= number_at(&rows, i, "altered") == number_at(&rows, i, "seen");
@@ -231,11 +231,11 @@ static int event_alter(struct context *ctx, const struct sql_rows *rows, size_t 
 						     : dialect_statement(ctx->dialect, STATEMENT_EVENTS_SUSPENDED);
 	const struct statement_arg args[] = {{"user", definer}, {"name", name}, {"value", clause}};
 	_cleanup_free_ char *text =
-	    statement_render(dialect_statement(ctx->dialect, STATEMENT_EVENTS_ALTER), args, ARRAY_LENGTH(args), NULL, NULL);
-	if (context_do(ctx, STATEMENT_SESSION, err, NULL) ||
-	    context_query(ctx, ctx->sql, STATEMENT_EVENTS_ENCODE, &encoded, err, "value", text, "name", charset, NULL) != SQL_OK ||
+	    statement_render(dialect_statement(ctx->dialect, STATEMENT_EVENTS_ALTER), args, countof(args), nullptr, nullptr);
+	if (context_do(ctx, STATEMENT_SESSION, err, nullptr) ||
+	    context_query(ctx, ctx->sql, STATEMENT_EVENTS_ENCODE, &encoded, err, "value", text, "name", charset, nullptr) != SQL_OK ||
 	    context_do(ctx, STATEMENT_EVENTS_SESSION, err, "one", text_at(rows, row, "mode"), "two", charset, "three",
-		       text_at(rows, row, "collation_name"), NULL) ||
+		       text_at(rows, row, "collation_name"), nullptr) ||
 	    sql_run(ctx->sql, text_at(&encoded, 0, "found"), clock_now_ms() + ctx->answer_ms, err) != SQL_OK)
 		return error_wrap(err, "event %s cannot be %s", name, status == EVENT_ENABLED ? "enabled" : "disabled");
 	return 0;
@@ -246,7 +246,7 @@ static int event_alter(struct context *ctx, const struct sql_rows *rows, size_t 
 static int events_resume(struct context *ctx, struct catalog *catalog, struct error *err)
 {
 	int rc = 0;
-	if (context_do(ctx, STATEMENT_NO_BINLOG, err, NULL))
+	if (context_do(ctx, STATEMENT_NO_BINLOG, err, nullptr))
 		return -1;
 	for (size_t i = 0; i < catalog->events.rows; i++) {
 		const struct scheduled_event event = event_at(catalog, i);
@@ -265,7 +265,7 @@ static int events_resume(struct context *ctx, struct catalog *catalog, struct er
 	/* A server that was the primary before its events were managed keeps its scheduler as it is: a person may have switched it off. */
 	bool is_due = configured == SCHEDULER_ON && (catalog->outside || note_exists(ctx, NOTE_SCHEDULER_DUE) == PRESENCE_YES);
 	bool runs = configured != SCHEDULER_DISABLED && (noted ? noted == EVENT_ENABLED : is_due);
-	if ((runs && context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "ON", NULL)) || rc)
+	if ((runs && context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "ON", nullptr)) || rc)
 		return -1;
 	if (catalog->outside)
 		return 0;
@@ -279,7 +279,7 @@ static int events_resume(struct context *ctx, struct catalog *catalog, struct er
 static int session_restore(struct context *ctx, int rc, struct error *err)
 {
 	struct error ignored = {0}, *why = rc ? &ignored : err;
-	return context_do(ctx, STATEMENT_SESSION, why, NULL) || context_do(ctx, STATEMENT_EVENTS_LOGGED, why, NULL) ? -1 : rc;
+	return context_do(ctx, STATEMENT_SESSION, why, nullptr) || context_do(ctx, STATEMENT_EVENTS_LOGGED, why, nullptr) ? -1 : rc;
 }
 
 int events_resume_outside(struct context *ctx, struct error *err)
@@ -292,10 +292,10 @@ int events_suspend_outside(struct context *ctx, struct error *err)
 {
 	_cleanup_(catalog_clear) struct catalog catalog = {.outside = true};
 	/* It is refused where the scheduler is DISABLED. */
-	if (context_run(ctx, ctx->sql, STATEMENT_EVENTS_SCHEDULER, err, "on", "OFF", NULL) == SQL_UNKNOWN ||
+	if (context_run(ctx, ctx->sql, STATEMENT_EVENTS_SCHEDULER, err, "on", "OFF", nullptr) == SQL_UNKNOWN ||
 	    catalog_read(ctx, &catalog, err) != SQL_OK)
 		return -1;
-	int rc = context_do(ctx, STATEMENT_NO_BINLOG, err, NULL);
+	int rc = context_do(ctx, STATEMENT_NO_BINLOG, err, nullptr);
 	for (size_t i = 0; rc == 0 && i < catalog.events.rows; i++)
 		if (event_at(&catalog, i).status == EVENT_ENABLED)
 			rc = event_alter(ctx, &catalog.events, i, EVENT_UNKNOWN, err);
@@ -370,21 +370,21 @@ static bool grant_is_due(struct context *ctx)
  * still lacks, or NULL. The connection may be another one afterwards, or closed. The caller frees. */
 static char *privileges_obtain(struct context *ctx)
 {
-	const char *const grants[] = {dialect_statement(ctx->dialect, STATEMENT_EVENTS_GRANT), NULL};
+	const char *const grants[] = {dialect_statement(ctx->dialect, STATEMENT_EVENTS_GRANT), nullptr};
 	char *lacks = context_lacks(ctx, ctx->sql, grants);
 	struct error err;
 	if (!lacks || !grant_is_due(ctx))
 		return lacks;
 	if (accounts_grant_events(ctx, &err)) {
 		log_warning("the administration account cannot be granted %s: %s", lacks, err.sentence);
-		(void)note_set(ctx, NOTE_GRANT_TRIED, err.code == OCF_ERR_PERM ? ROOT_DENIED : "", NULL);
+		(void)note_set(ctx, NOTE_GRANT_TRIED, err.code == OCF_ERR_PERM ? ROOT_DENIED : "", nullptr);
 		return lacks;
 	}
 	log_info("the administration account was granted %s on this server, to manage events", lacks);
 	free(lacks);
 	context_disconnect(ctx);
 	if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, &err) != SQL_OK)
-		return NULL;
+		return nullptr;
 	return context_lacks(ctx, ctx->sql, grants);
 }
 

@@ -46,7 +46,7 @@ static int state_set_aside(const struct context *ctx, struct error *err)
 	_cleanup_free_ char *directory = str_printf("%s%s", note_path(ctx, NOTE_FOREIGN_PREFIX), stamp);
 	if (dir_make(directory, 0700, 0, 0, err) || store_write_durably(ctx, ctx->foreign_file, "", err))
 		return -1;
-	for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
+	for (size_t i = 0; i < countof(files); i++) {
 		_cleanup_free_ char *saved = str_printf("%s%s", directory, strrchr(files[i], '/'));
 		if (path_exists(files[i]) != PRESENCE_NO && !file_claim(files[i], saved))
 			return error_set(err, OCF_ERR_GENERIC, "%s is another cluster's, and cannot be moved to %s", files[i], directory);
@@ -83,7 +83,7 @@ static bool is_predecessor(const struct context *other, const struct context *ct
 	struct local_state local;
 	if (path_same(other->state_dir, ctx->state_dir) != PRESENCE_NO)
 		return false;
-	if (local_read(other, &local, NULL) || !local.record.epoch || identity_conflicts(local.identity.database, own->database))
+	if (local_read(other, &local, nullptr) || !local.record.epoch || identity_conflicts(local.identity.database, own->database))
 		return false;
 	_cleanup_free_ char *datadir = parameters_datadir(other);
 	if (datadir)
@@ -96,13 +96,13 @@ static bool is_predecessor(const struct context *other, const struct context *ct
 static int deleted_resource_forget(const struct context *other, uint64_t database, struct error *err)
 {
 	const char *name = other->config.instance.resource;
-	_cleanup_free_ char *cib = NULL, *state = str_printf("systole-%s", name), *report = str_printf("systole-%s-report", name);
+	_cleanup_free_ char *cib = nullptr, *state = str_printf("systole-%s", name), *report = str_printf("systole-%s-report", name);
 	if (cluster_cib(&cib, other->deadline_ms, err))
 		return -1;
 	if (setup_id_is_taken(cib, name))
 		return 0;
-	if (property_forget(other, database, err) || cluster_attr_set(state, NULL, ATTR_PRIVATE, other->deadline_ms, err) ||
-	    cluster_attr_set(report, NULL, ATTR_PRIVATE, other->deadline_ms, err) || state_set_aside(other, err))
+	if (property_forget(other, database, err) || cluster_attr_set(state, nullptr, ATTR_PRIVATE, other->deadline_ms, err) ||
+	    cluster_attr_set(report, nullptr, ATTR_PRIVATE, other->deadline_ms, err) || state_set_aside(other, err))
 		return -1;
 	note_remove(other, NOTE_FOREIGN); /* the data has not been in a cluster of other machines */
 	log_info("the deleted resource %s had this data before. Its state is saved to %sTIME", name, note_path(other, NOTE_FOREIGN_PREFIX));

@@ -18,7 +18,7 @@ static bool is_application_schema(const char *dir, const char *name)
 	_cleanup_free_ char *path = str_printf("%s/%s", dir, name);
 	_cleanup_(names_clear) struct names files = {0};
 	bool of_server = *name == '#' || str_in_list(DATADIR_HEART " performance_schema sys systole lost+found", name);
-	if (of_server || dir_list_unsorted(path, &files, NULL))
+	if (of_server || dir_list_unsorted(path, &files, nullptr))
 		return false;
 	/* MariaDB's packages make this one, with only db.opt in it. */
 	return !str_equal(name, "test") || files.count > 1 || (files.count == 1 && !str_equal(files.items[0], "db.opt"));
@@ -29,7 +29,7 @@ static bool is_application_schema(const char *dir, const char *name)
 static bool may_have_rows(const char *dir)
 {
 	_cleanup_(names_clear) struct names names = {0};
-	if (dir_list_unsorted(dir, &names, NULL))
+	if (dir_list_unsorted(dir, &names, nullptr))
 		return path_exists(dir) != PRESENCE_NO;
 	for (size_t i = 0; i < names.count; i++)
 		if (is_application_schema(dir, names.items[i]))
@@ -47,7 +47,7 @@ static char *data_measure(const char *above)
 {
 	_cleanup_(names_clear) struct names names = {0};
 	char *list = str_dup("");
-	(void)dir_list(above, &names, NULL);
+	(void)dir_list(above, &names, nullptr);
 	for (size_t i = 0; i < names.count; i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", above, names.items[i]);
 		if (may_have_rows(path))
@@ -69,7 +69,7 @@ static char *data_find(const struct context *ctx)
 		return str_dup(noted + strlen(key));
 	char *list = data_measure(above);
 	_cleanup_free_ char *note = str_printf("%s%s", key, list);
-	(void)note_set(ctx, NOTE_KEPT, note, NULL);
+	(void)note_set(ctx, NOTE_KEPT, note, nullptr);
 	return list;
 }
 
@@ -79,7 +79,7 @@ static char *kept_find(const struct context *ctx)
 	_cleanup_free_ char *pattern = str_printf("%s*" WRITTEN_NOTE, ctx->aside_prefix);
 	_cleanup_(globfree) glob_t found = {0};
 	char *list = data_find(ctx);
-	if (glob(pattern, 0, NULL, &found))
+	if (glob(pattern, 0, nullptr, &found))
 		return list;
 	for (size_t i = 0; i < found.gl_pathc; i++) {
 		_cleanup_free_ char *dir = str_ndup(found.gl_pathv[i], strlen(found.gl_pathv[i]) - strlen(WRITTEN_NOTE));

@@ -62,7 +62,7 @@ static uint64_t series_of_tables(const struct context *ctx)
 	if (older || newer)
 		return older > newer ? older : newer;
 	uint64_t oldest = UINT64_MAX;
-	for (size_t i = 0; i < ARRAY_LENGTH(tables); i++) {
+	for (size_t i = 0; i < countof(tables); i++) {
 		uint64_t series = series_defined(ctx, tables[i]);
 		oldest = series < oldest ? series : oldest;
 	}
@@ -86,7 +86,7 @@ static int upgrade_run(void *data)
 					       rc ? err.sentence : "mariadb-upgrade has changed nothing");
 	str_plain(text, ' ');
 	log_warning("%s", text);
-	return note_set(ctx, NOTE_UPGRADE_FAILURE, text, NULL);
+	return note_set(ctx, NOTE_UPGRADE_FAILURE, text, nullptr);
 }
 
 void system_tables_tend(struct context *ctx, const struct facts *facts)

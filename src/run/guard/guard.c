@@ -98,7 +98,7 @@ static int management_read(const struct instance *in, enum management *ret, uint
 		*ret = MANAGEMENT_HERE;
 		return 0;
 	}
-	if (cluster_managed(in->resource, NULL, &elsewhere, deadline_ms, &ignored))
+	if (cluster_managed(in->resource, nullptr, &elsewhere, deadline_ms, &ignored))
 		return -1;
 	*ret = elsewhere ? MANAGEMENT_ELSEWHERE : MANAGEMENT_NOWHERE;
 	return 0;
@@ -146,7 +146,7 @@ static bool configuration_is_due(struct guard *guard)
 static void maintenance_observe(struct guard *guard)
 {
 	clock_pause_ms(POLL_MS);
-	str_set(&guard->cib_state, NULL);
+	str_set(&guard->cib_state, nullptr);
 	configuration_observe(guard);
 }
 
@@ -157,7 +157,7 @@ static void totem_observe(struct guard *guard)
 	_cleanup_free_ char *state = file_state(COROSYNC_CONF);
 	if (guard->totem_state && !str_equal(state, guard->totem_state)) {
 		guard->totem_ms = clock_now_ms() + CONTROLLER_MS;
-		str_set(&guard->cib_state, NULL); /* whether a guard acts depends on that file too */
+		str_set(&guard->cib_state, nullptr); /* whether a guard acts depends on that file too */
 	}
 	str_set(&guard->totem_state, state);
 	if (is_due(&guard->totem_ms, TOTEM_MS))
@@ -180,7 +180,7 @@ static void doubt_observe(struct guard *guard)
 	guard->facts.doubted = true;
 	/* The note keeps a replica from serving reads until its next monitor, and in maintenance none comes. */
 	if (!guard_lacks_only_pacemaker(&guard->facts))
-		(void)note_set(guard->ctx, NOTE_OUTSIDE, "", NULL);
+		(void)note_set(guard->ctx, NOTE_OUTSIDE, "", nullptr);
 }
 
 /* Records whether the node has quorum, for how long that is unknown, and whether Corosync hangs. It may wait for Corosync's token and
@@ -202,7 +202,7 @@ static void quorum_observe(struct guard *guard)
  * that is unknown or cannot be inspected passes. A busy controller must not count as frozen. */
 static bool controller_works(struct guard *guard)
 {
-	_cleanup_free_ char *name = NULL;
+	_cleanup_free_ char *name = nullptr;
 	struct proc_usage usage;
 	struct error ignored;
 	uint64_t before = guard->ticks, id;
@@ -311,7 +311,7 @@ static void followers_observe(struct guard *guard)
 	else if (guard->suspended_ms)
 		facts->unchallenged = guard_peers_answering(&guard->peers) >= voters / 2;
 	if (primary_is_the_only_one(facts))
-		(void)note_set(guard->ctx, NOTE_FOLLOWED, "", NULL);
+		(void)note_set(guard->ctx, NOTE_FOLLOWED, "", nullptr);
 }
 
 /* Looks after a node that is in doubt: a primary's followers are counted, and a replica's reconnection is hastened. */
@@ -332,7 +332,7 @@ static unsigned int clients_close(const struct guard *guard)
 	unsigned int count = 0;
 	proc_list_ports(guard->primary_server.pid, &ports);
 	for (size_t i = 0; i < ports.count; i++)
-		count += proc_close_clients(&guard->primary_server, NULL, (unsigned int)number_or(ports.items[i], 0), NULL, NULL);
+		count += proc_close_clients(&guard->primary_server, nullptr, (unsigned int)number_or(ports.items[i], 0), nullptr, nullptr);
 	return count;
 }
 
@@ -423,7 +423,7 @@ static void pacemaker_kill(void)
 {
 	static const char *const names[] = {"pacemakerd",      CONTROLLER,	   "pacemaker-schedulerd", "pacemaker-attrd",
 					    "pacemaker-execd", "pacemaker-fenced", "pacemaker-based"};
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		struct proc daemon = proc_find_daemon(names[i], PACEMAKER_USER);
 		struct error ignored;
 		if (daemon.pid)
@@ -469,7 +469,7 @@ static void probes_tend(struct guard *guard)
 /* Returns the addresses of the primary, or NULL if that is this node or is not known. */
 static const char *source_addresses(const struct guard *guard)
 {
-	return guard->facts.primary ? NULL : guard->peers.primary.text;
+	return guard->facts.primary ? nullptr : guard->peers.primary.text;
 }
 
 /* Sleeps until the next look, and notes if the machine was paused meanwhile. Its Corosync then takes the other nodes for lost. */
@@ -522,7 +522,7 @@ void guard_tend(struct context *ctx, bool primary)
 {
 	struct local_state local;
 	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts_lone(&ctx->config) ||
-	    note_exists(ctx, NOTE_LED) == PRESENCE_NO || !worker_is_due(ctx, WORKER_GUARD, "") || local_read(ctx, &local, NULL))
+	    note_exists(ctx, NOTE_LED) == PRESENCE_NO || !worker_is_due(ctx, WORKER_GUARD, "") || local_read(ctx, &local, nullptr))
 		return;
 	bool suspended = note_exists(ctx, NOTE_SUSPENDED) != PRESENCE_NO;
 	/* New parameters wait while the guard that runs knows more than a new one would. */

@@ -20,7 +20,7 @@ enum {
 static char *why_not_connected(const char *ip, const char *nic, const struct interface *interface)
 {
 	if (interface->carrier || interface->routed)
-		return NULL;
+		return nullptr;
 	if (*interface->name)
 		return str_printf(CANNOT_RUN "%s %s", ip, interface->name, interface->up ? "has no carrier" : "is down");
 	return *nic ? str_printf(CANNOT_RUN "there is no interface %s", ip, nic)
@@ -34,7 +34,7 @@ static char *why_not_started(struct context *ctx, const char *resource, const ch
 	(void)cluster_attr_query(name, &counts, clock_now_ms() + ANSWER_MS, &ctx->last);
 	const char *count = attr_values_get(&counts, ctx->config.instance.node);
 	if (str_empty(count) || str_equal(count, "0"))
-		return NULL;
+		return nullptr;
 	return str_printf(CANNOT_RUN "its start fails, see crm_mon. After you have fixed that: crm_resource --cleanup --resource %s", ip,
 			  resource);
 }
@@ -43,8 +43,8 @@ static char *why_not_started(struct context *ctx, const char *resource, const ch
  * missing, because in a group its failed start keeps that away. The caller frees. */
 static char *why_not_runnable(struct address_watch *watch, struct context *ctx, const char *places, bool primary)
 {
-	_cleanup_free_ char *missing = NULL;
-	char *why = NULL;
+	_cleanup_free_ char *missing = nullptr;
+	char *why = nullptr;
 	bool start_failed = false;
 	for (const char *at = places; !why && !str_empty(at); at += strcspn(at, "\n"), at += *at == '\n') {
 		_cleanup_free_ char *line = str_ndup(at, strcspn(at, "\n"));
@@ -55,13 +55,13 @@ static char *why_not_runnable(struct address_watch *watch, struct context *ctx, 
 		if (words < 2 ? words < 1 || !missing : net_find_interface(ip, by_rule ? "" : nic, &interface) != 0)
 			continue;
 		if (words >= 2) {
-			why = by_rule && !*interface.name ? NULL : why_not_connected(ip, nic, &interface);
+			why = by_rule && !*interface.name ? nullptr : why_not_connected(ip, nic, &interface);
 			if (why || interface.holds)
 				continue;
 			str_set(&missing, ip);
 		}
-		why = watch->absent >= ABSENT_LOOKS || watch->start_failed ? why_not_started(ctx, resource, missing) : NULL;
-		start_failed = why != NULL;
+		why = watch->absent >= ABSENT_LOOKS || watch->start_failed ? why_not_started(ctx, resource, missing) : nullptr;
+		start_failed = why != nullptr;
 	}
 	watch->absent = missing && primary ? watch->absent + 1 : 0;
 	watch->start_failed = start_failed;
@@ -74,7 +74,7 @@ void address_watch(struct address_watch *watch, struct context *ctx, const char 
 	watch->faulty = why ? watch->faulty + 1 : 0;
 	watch->well = why ? 0 : watch->well + 1;
 	if (watch->faulty >= (primary ? LASTING_LOOKS : 1))
-		(void)note_set(ctx, NOTE_ADDRESS_FAULT, why, NULL);
+		(void)note_set(ctx, NOTE_ADDRESS_FAULT, why, nullptr);
 	if (watch->well >= (primary ? 1 : LASTING_LOOKS))
 		note_remove(ctx, NOTE_ADDRESS_FAULT);
 }

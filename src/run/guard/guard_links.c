@@ -29,14 +29,14 @@ static size_t memberships_count(struct link_watch *watch)
 		memmove(watch->formed_ms + 1, watch->formed_ms, sizeof(watch->formed_ms) - sizeof(*watch->formed_ms));
 		watch->formed_ms[0] = now - age_ms;
 	}
-	while (count < ARRAY_LENGTH(watch->formed_ms) && now - watch->formed_ms[count] < RECENT_MS)
+	while (count < countof(watch->formed_ms) && now - watch->formed_ms[count] < RECENT_MS)
 		count++;
 	return count;
 }
 
 static void links_publish(struct link_watch *watch, struct context *ctx, bool flaps)
 {
-	_cleanup_free_ char *nodelist = NULL, *statistics = NULL;
+	_cleanup_free_ char *nodelist = nullptr, *statistics = nullptr;
 	const uint64_t deadline_ms = clock_now_ms() + KEYS_MS;
 	if (cluster_keys("nodelist.node.*.n*", &nodelist, deadline_ms, &ctx->last) ||
 	    cluster_keys("stats.knet.node*_p[io]ng_packets", &statistics, deadline_ms, &ctx->last))
@@ -46,7 +46,7 @@ static void links_publish(struct link_watch *watch, struct context *ctx, bool fl
 	_cleanup_free_ char *message = links_judge(&watch->links, nodelist, statistics, ctx->config.instance.node, flaps);
 	if (*message || !str_equal(message, watch->message))
 		str_set(&watch->message,
-			attribute_set(ctx, ATTRIBUTE_LINKS, message, clock_now_ms() + ANSWER_MS, &ctx->last) ? NULL : message);
+			attribute_set(ctx, ATTRIBUTE_LINKS, message, clock_now_ms() + ANSWER_MS, &ctx->last) ? nullptr : message);
 }
 
 static bool another_hears(struct context *ctx)
@@ -54,7 +54,7 @@ static bool another_hears(struct context *ctx)
 	_cleanup_(attr_values_clear) struct attr_values values = {0};
 	if (attribute_query(ctx->config.instance.resource, ATTRIBUTE_HEARS, clock_now_ms() + ANSWER_MS, &values))
 		return note_exists(ctx, NOTE_HEARD) == PRESENCE_YES;
-	return values.count > (attr_values_get(&values, ctx->config.instance.node) != NULL);
+	return values.count > (attr_values_get(&values, ctx->config.instance.node) != nullptr);
 }
 
 /* Tells whether the primary has sent data while Corosync formed a membership that may be the first of many. A dead primary has been silent
@@ -78,11 +78,11 @@ static void hearing_publish(struct link_watch *watch, struct context *ctx, const
 	bool hears =
 	    silence_ms < REPLICATION_SILENT_MS && (unstable || (memberships == 1 && primary_outlived_membership(watch, silence_ms)));
 	if (hears || (primary && memberships && another_hears(ctx)) || now - watch->resumed_ms < 2 * REJOIN_MS)
-		(void)note_set(ctx, NOTE_HEARD, "", NULL);
+		(void)note_set(ctx, NOTE_HEARD, "", nullptr);
 	else
 		note_remove(ctx, NOTE_HEARD);
 	if (watch->hears != tri_of(hears))
-		watch->hears = attribute_set(ctx, ATTRIBUTE_HEARS, hears ? "yes" : NULL, clock_now_ms() + ANSWER_MS, &ctx->last)
+		watch->hears = attribute_set(ctx, ATTRIBUTE_HEARS, hears ? "yes" : nullptr, clock_now_ms() + ANSWER_MS, &ctx->last)
 				   ? TRI_UNKNOWN
 				   : tri_of(hears);
 }
@@ -93,7 +93,7 @@ void link_watch(struct link_watch *watch, struct context *ctx, const char *prima
 	if (clock_now_ms() < watch->sample_ms)
 		return;
 	watch->sample_ms = clock_now_ms() + SAMPLE_MS;
-	links_publish(watch, ctx, memberships_count(watch) == ARRAY_LENGTH(watch->formed_ms));
+	links_publish(watch, ctx, memberships_count(watch) == countof(watch->formed_ms));
 }
 
 void link_watch_sleep(struct link_watch *watch, struct context *ctx, const char *primary, uint64_t until_ms)
@@ -111,7 +111,7 @@ void link_watch_end(struct link_watch *watch, struct context *ctx)
 {
 	note_remove(ctx, NOTE_HEARD);
 	if (watch->hears != TRI_NO)
-		(void)attribute_set(ctx, ATTRIBUTE_HEARS, NULL, clock_now_ms() + ANSWER_MS, &ctx->last);
+		(void)attribute_set(ctx, ATTRIBUTE_HEARS, nullptr, clock_now_ms() + ANSWER_MS, &ctx->last);
 	if (!str_equal(watch->message, ""))
-		(void)attribute_set(ctx, ATTRIBUTE_LINKS, NULL, clock_now_ms() + ANSWER_MS, &ctx->last);
+		(void)attribute_set(ctx, ATTRIBUTE_LINKS, nullptr, clock_now_ms() + ANSWER_MS, &ctx->last);
 }

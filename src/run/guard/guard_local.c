@@ -16,7 +16,7 @@ enum {
 static enum tri commits_wait(struct context *ctx, struct sql *sql, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (!sql || context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &rows, err, NULL) != SQL_OK)
+	if (!sql || context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &rows, err, nullptr) != SQL_OK)
 		return TRI_UNKNOWN;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *name = sql_value(&rows, i, "Variable_name");
@@ -30,12 +30,12 @@ static enum tri commits_wait(struct context *ctx, struct sql *sql, struct error 
 static void long_statements_kill(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, NULL);
+	(void)context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, nullptr);
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *id = sql_value(&rows, i, "Id");
 		if (!sql_value(&rows, i, "Info") || !number_or(sql_value(&rows, i, "Time"), 0) || !number_or(id, 0))
 			continue;
-		if (context_do(ctx, STATEMENT_KILL_SESSION, &ctx->last, "id", id, NULL) == 0)
+		if (context_do(ctx, STATEMENT_KILL_SESSION, &ctx->last, "id", id, nullptr) == 0)
 			log_warning("has killed session %s, whose statement kept commits from being suspended", id);
 	}
 }
@@ -54,10 +54,10 @@ static int lock_take(struct guard_local *local, struct context *ctx, bool kills,
 	ctx->deadline_ms = clock_now_ms() + LOCK_MS;
 	if (kills)
 		long_statements_kill(ctx);
-	if (context_run(ctx, ctx->sql, STATEMENT_DUMP_LOCK, err, NULL) != SQL_OK)
+	if (context_run(ctx, ctx->sql, STATEMENT_DUMP_LOCK, err, nullptr) != SQL_OK)
 		return -1;
 	local->lock = ctx->sql;
-	ctx->sql = NULL;
+	ctx->sql = nullptr;
 	return 0;
 }
 
@@ -67,7 +67,7 @@ static int commits_suspend(struct guard_local *local, struct context *ctx, bool 
 	if (commits_wait(ctx, local->lock, err) != TRI_UNKNOWN)
 		return 0; /* the session lives, and so does its lock */
 	sql_close(local->lock);
-	local->lock = NULL;
+	local->lock = nullptr;
 	int rc = lock_take(local, ctx, kills, err);
 	context_disconnect(ctx);
 	credentials_clear(&ctx->credentials);

@@ -38,7 +38,7 @@ void guard_peers_remember(struct guard_peers *peers, const struct facts *others)
 	}
 	if (clock_now_ms() < peers->resolve_ms)
 		return;
-	str_set(&peers->stored, NULL);
+	str_set(&peers->stored, nullptr);
 	free(peers->addresses);
 	free(peers->voters);
 	peers->addresses = peers_addresses(&peers->known, false);
@@ -70,8 +70,8 @@ static char *peer_lines(const struct facts *others, bool numeric)
 void guard_peers_store(struct guard_peers *peers, const struct context *ctx, const struct facts *others)
 {
 	_cleanup_free_ char *named = peer_lines(others, false),
-			    *numeric = str_equal(named, peers->stored) ? NULL : peer_lines(others, true);
-	if (numeric && note_set(ctx, NOTE_PEERS, numeric, NULL) == 0)
+			    *numeric = str_equal(named, peers->stored) ? nullptr : peer_lines(others, true);
+	if (numeric && note_set(ctx, NOTE_PEERS, numeric, nullptr) == 0)
 		str_set(&peers->stored, named);
 }
 
@@ -119,7 +119,7 @@ static void ports_store(struct guard_peers *peers, const struct context *ctx, co
 	peers->ports_known = true;
 	peers->port_count = 0;
 	for (size_t i = 0; i < sessions->rows && peers->port_count < FOLLOWERS_MAX; i++) {
-		const char *host = sql_value(sessions, i, "Host"), *colon = host ? strrchr(host, ':') : NULL;
+		const char *host = sql_value(sessions, i, "Host"), *colon = host ? strrchr(host, ':') : nullptr;
 		bool is_replica = str_starts(sql_value(sessions, i, "Command"), "Binlog Dump") &&
 				  str_equal(sql_value(sessions, i, "User"), ctx->credentials.replication.user);
 		uint64_t port;
@@ -133,7 +133,7 @@ uint64_t guard_peers_following(struct guard_peers *peers, struct context *ctx, c
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	uint64_t count = 0;
 	if (peers->voters && question_begin(ctx) == 0 && context_connect(ctx, ctx->deadline_ms, &ctx->last) == SQL_OK &&
-	    context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, NULL) == SQL_OK)
+	    context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, nullptr) == SQL_OK)
 		ports_store(peers, ctx, &rows);
 	for (size_t i = 0; i < peers->port_count; i++) {
 		unsigned int port = peers->ports[i];
@@ -152,11 +152,11 @@ static uint64_t epoch_ask(const struct peer_facts *peer, struct context *ctx, co
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct identity identity = {0};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	if (peer->address && ctx->dialect && question_begin(ctx) == 0 &&
 	    context_connect_peer(ctx, peer, ctx->deadline_ms, &sql, &ctx->last) == SQL_OK &&
 	    marks_identity_read(ctx, sql, &identity, &ctx->last) == 0 && identity_equal(&identity, &local->identity))
-		(void)context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, &ctx->last, NULL);
+		(void)context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, &ctx->last, nullptr);
 	sql_close(sql);
 	credentials_clear(&ctx->credentials);
 	return number_or(sql_value(&rows, 0, "epoch"), 0);
@@ -204,6 +204,6 @@ void guard_peers_reconnect(const struct guard_peers *peers, struct context *ctx)
 	struct proc server;
 	/* A copy has connections of its own, which may be silent. */
 	if (peers->addresses && note_exists(ctx, NOTE_PROGRESS) == PRESENCE_NO &&
-	    proc_marker_read(ctx->server_marker, &server, NULL) == 0 && server.pid)
+	    proc_marker_read(ctx->server_marker, &server, nullptr) == 0 && server.pid)
 		proc_end_silent_connections(&server, peers->addresses, (unsigned int)ctx->config.port, REPLICATION_SILENT_MS);
 }

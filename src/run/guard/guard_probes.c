@@ -41,7 +41,7 @@ void guard_probes_collect(struct context *ctx, uint64_t epoch)
 	_cleanup_free_ char *ok = str_printf("%llu " PROBE_OK, (unsigned long long)epoch),
 			    *rolled_back = str_printf("%llu " PROBE_ROLLED_BACK, (unsigned long long)epoch),
 			    *failed = str_printf("%llu " PROBE_FAILED, (unsigned long long)epoch);
-	const char *failure = NULL;
+	const char *failure = nullptr;
 	bool reached = false;
 	if (attribute_query(ctx->config.instance.resource, ATTRIBUTE_PROBE, clock_now_ms() + ANSWER_MS, &results))
 		return;
@@ -51,7 +51,7 @@ void guard_probes_collect(struct context *ctx, uint64_t epoch)
 			failure = results.items[i].value + strlen(failed);
 	}
 	if (failure && !reached)
-		(void)note_set(ctx, NOTE_UNREACHED, failure, NULL);
+		(void)note_set(ctx, NOTE_UNREACHED, failure, nullptr);
 	else
 		note_remove(ctx, NOTE_UNREACHED);
 }

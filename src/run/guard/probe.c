@@ -45,7 +45,7 @@ struct visit_result {
 static bool is_committing(struct context *ctx, struct sql *sql)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(ctx, sql, STATEMENT_WATCH, &rows, &ctx->last, NULL);
+	(void)context_query(ctx, sql, STATEMENT_WATCH, &rows, &ctx->last, nullptr);
 	for (size_t i = 0; i < rows.rows; i++)
 		if (sql_value(&rows, i, "awaited") && strcasestr(sql_value(&rows, i, "awaited"), "commit"))
 			return true;
@@ -69,7 +69,7 @@ static void counts_take(const struct visit *visit, struct sql *sql, struct visit
 	result->counts = (struct write_counts){0};
 	result->counted = 0;
 	if (!str_equal(result->position, visit->position_before) ||
-	    context_query(ctx, sql, STATEMENT_WRITE_COUNTS, &rows, &ctx->last, NULL) != SQL_OK)
+	    context_query(ctx, sql, STATEMENT_WRITE_COUNTS, &rows, &ctx->last, nullptr) != SQL_OK)
 		return;
 	for (size_t i = 0; i < rows.rows; i++)
 		write_counts_add(&result->counts, sql_value(&rows, i, "Variable_name"), number_or(sql_value(&rows, i, "Value"), 0));
@@ -86,7 +86,7 @@ static enum sql_outcome session_check(const struct visit *visit, struct sql *sql
 	struct server_version version;
 	if (server_version_parse(sql_server_info(sql), &version))
 		ctx->dialect = dialect_for(&version);
-	if (ctx->dialect && context_query(ctx, sql, STATEMENT_PROBE, &rows, err, NULL) != SQL_OK)
+	if (ctx->dialect && context_query(ctx, sql, STATEMENT_PROBE, &rows, err, nullptr) != SQL_OK)
 		return SQL_UNKNOWN;
 	uint64_t id = number_or(sql_value(&rows, 0, "server_id"), 0);
 	/* A busy primary publishes no server_id. Then the session shows that clients get in, but not whose position this is. */
@@ -115,7 +115,7 @@ static void visit_run(void *data, void *answer)
 	const struct peer_facts there = {.address = visit->address, .port = visit->order->primary->port};
 	struct context *ctx = visit->order->ctx;
 	for (ctx->deadline_ms = clock_now_ms() + FAILS_MS;; clock_pause_ms(AGAIN_MS)) {
-		struct sql *sql = NULL;
+		struct sql *sql = nullptr;
 		result->outcome = context_connect_peer(ctx, &there, ctx->deadline_ms, &sql, &result->err);
 		if (result->outcome == SQL_OK)
 			result->outcome = session_check(visit, sql, result);
@@ -138,7 +138,7 @@ static struct failing_writes series_read(const struct context *ctx)
 	struct failing_writes series = {0};
 	uint64_t *const numbers[] = SERIES_NUMBERS(series);
 	const char *at = text;
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+	for (size_t i = 0; i < countof(numbers); i++)
 		if (!at || !parse_digits(&at, numbers[i]) || *at++ != ' ')
 			return (struct failing_writes){0};
 	return series;
@@ -150,9 +150,9 @@ static void series_extend(const struct context *ctx, const struct write_counts *
 	uint64_t *const numbers[] = SERIES_NUMBERS(series);
 	_cleanup_strbuf_ struct strbuf text = {0};
 	failing_writes_add(&series, counts, clock_now_ms());
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+	for (size_t i = 0; i < countof(numbers); i++)
 		strbuf_addf(&text, "%llu ", (unsigned long long)*numbers[i]);
-	(void)note_set(ctx, NOTE_WRITE_COUNTS, text.text, NULL);
+	(void)note_set(ctx, NOTE_WRITE_COUNTS, text.text, nullptr);
 }
 
 /* Visits the address as the server's user, who can read the CA's certificate, and stores the primary's position and counts. */
@@ -172,7 +172,7 @@ static enum sql_outcome address_try(const struct probe_order *order, char *addre
 	result.position[sizeof(result.position) - 1] = '\0';
 	result.err.sentence[sizeof(result.err.sentence) - 1] = '\0';
 	if (*result.position)
-		(void)note_set(ctx, NOTE_PROBED, result.position, NULL);
+		(void)note_set(ctx, NOTE_PROBED, result.position, nullptr);
 	else if (result.primary_seen)
 		note_remove(ctx, NOTE_PROBED);
 	if (result.counted)
@@ -195,7 +195,7 @@ static const char *remedy_for(const struct error *err)
 	    {"could reveal the password", "Find out which machine has that address"},
 	    {"another server", "Remove that address from the other machine"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(remedies); i++)
+	for (size_t i = 0; i < countof(remedies); i++)
 		if (strstr(err->sentence, remedies[i].word))
 			return remedies[i].remedy;
 	return "Cause unknown: check the firewalls, and the primary's error log and init_connect";
@@ -210,9 +210,9 @@ static char *address_probe(const struct probe_order *order, char *address)
 	enum sql_outcome outcome = address_try(order, address, &err);
 	bool proved = before && str_in_list(before, address);
 	if (outcome == SQL_OK && !proved)
-		(void)note_set(ctx, NOTE_REACHED, reached, NULL);
+		(void)note_set(ctx, NOTE_REACHED, reached, nullptr);
 	if (outcome == SQL_OK || outcome == SQL_DENIED)
-		return outcome == SQL_OK ? str_dup(PROBE_OK) : NULL;
+		return outcome == SQL_OK ? str_dup(PROBE_OK) : nullptr;
 	if (!err.remedy)
 		error_remedy(&err, remedy_for(&err));
 	str_plain(err.sentence, ' ');
@@ -228,7 +228,7 @@ static void result_store(const struct probe_order *order, const char *of_address
 	bool writes_fail = is_reached && note_age_ms(order->ctx, NOTE_WRITE_COUNTS) < COUNTS_MS && writes_seem_to_fail(&series);
 	_cleanup_free_ char *text =
 	    str_printf("%llu %s", (unsigned long long)order->primary->epoch, writes_fail ? PROBE_ROLLED_BACK : of_addresses);
-	(void)note_set(order->ctx, NOTE_PROBE, text, NULL);
+	(void)note_set(order->ctx, NOTE_PROBE, text, nullptr);
 }
 
 void probe_run(void *data)

@@ -30,7 +30,7 @@ static char *request_make(const struct context *ctx, enum call_role role, const 
 	struct local_state local = {0};
 	if (!ctx->config.on_role_change)
 		return str_dup("");
-	bool known = local_read(ctx, &local, NULL) == 0;
+	bool known = local_read(ctx, &local, nullptr) == 0;
 	if (role == CALL_UNKNOWN || (role == CALL_PRIMARY && (!known || local.role != ROLE_PRIMARY)))
 		return str_dup(before);
 	uint64_t epoch = role == CALL_PRIMARY || local.primary_epoch > local.record.epoch ? local.primary_epoch : local.record.epoch;
@@ -48,7 +48,7 @@ static void request_replace(struct context *ctx, const char *request)
 		log_warning("on_role_change is not called: %s", err.sentence);
 	const struct proc worker = worker_process(ctx, WORKER_HOOK);
 	if (worker.pid)
-		(void)proc_signal_group(&worker, SIGKILL, NULL);
+		(void)proc_signal_group(&worker, SIGKILL, nullptr);
 	worker_stop(ctx, WORKER_HOOK);
 	note_remove(ctx, NOTE_HOOK_DONE);
 	note_remove(ctx, NOTE_HOOK_FAILURE);
@@ -59,7 +59,7 @@ void hook_tend(struct context *ctx, enum call_role role)
 	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand)
 		return;
 	_cleanup_free_ char *before = note_get(ctx, NOTE_HOOK);
-	_cleanup_free_ char *request = before || ctx->config.on_role_change ? request_make(ctx, role, before) : NULL;
+	_cleanup_free_ char *request = before || ctx->config.on_role_change ? request_make(ctx, role, before) : nullptr;
 	if (!request)
 		return;
 	if (!str_equal(request, before))
@@ -87,7 +87,7 @@ void hook_confirm(struct context *ctx)
 		strbuf_addf(&all, " %s", word);
 		newest = epoch;
 	}
-	if (!newest || note_set(ctx, NOTE_HOOK_CONFIRMED, all.text + (all.length > 1024 ? all.length - 1024 : 0), NULL))
+	if (!newest || note_set(ctx, NOTE_HOOK_CONFIRMED, all.text + (all.length > 1024 ? all.length - 1024 : 0), nullptr))
 		return;
 	log_info("on_role_change is called again, because the call of epoch %llu was interrupted", (unsigned long long)newest);
 	note_remove(ctx, NOTE_HOOK_DONE);
@@ -95,7 +95,7 @@ void hook_confirm(struct context *ctx)
 
 char *hook_failure(const struct context *ctx)
 {
-	return ctx->config.on_role_change ? note_get(ctx, NOTE_HOOK_FAILURE) : NULL;
+	return ctx->config.on_role_change ? note_get(ctx, NOTE_HOOK_FAILURE) : nullptr;
 }
 
 int hook_check(const struct config *config, struct error *err)

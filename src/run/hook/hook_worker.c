@@ -59,7 +59,7 @@ static void failure_note(struct worker *worker, const char *verb, const char *ca
 		return;
 	log_warning("%s", failure);
 	str_set(&worker->failure, failure);
-	(void)note_set(worker->ctx, NOTE_HOOK_FAILURE, failure, NULL);
+	(void)note_set(worker->ctx, NOTE_HOOK_FAILURE, failure, nullptr);
 	(void)outcome_publish(worker, CALL_FAILED);
 }
 
@@ -70,7 +70,7 @@ static const char *why_not_primary(const struct worker *worker, bool runs)
 	_cleanup_(facts_clear) struct facts others = {.primary_epoch = worker->call.epoch};
 	struct call_facts facts = {0};
 	struct local_state local = {0};
-	if (local_read(ctx, &local, NULL) == 0)
+	if (local_read(ctx, &local, nullptr) == 0)
 		facts.primary =
 		    tri_of(local.role == ROLE_PRIMARY && local.primary_epoch == worker->call.epoch && ctx->server.pid &&
 			   proc_state(&ctx->server) != PROC_DEAD && !proc_is_killed(&ctx->server) && !worker_runs(ctx, WORKER_RECOVERY));
@@ -91,7 +91,7 @@ static const char *why_not_primary(const struct worker *worker, bool runs)
  * primary first publishes a new value, which comes back only through the cluster's present membership. */
 static const char *why_not_begin(struct worker *worker)
 {
-	const char *why = worker->call.role == CALL_PRIMARY ? why_not_primary(worker, false) : NULL;
+	const char *why = worker->call.role == CALL_PRIMARY ? why_not_primary(worker, false) : nullptr;
 	if (why || worker->call.role != CALL_PRIMARY)
 		return why;
 	worker->call.stamp = clock_now_ms();
@@ -110,7 +110,7 @@ static enum program_end attempt(struct worker *worker, struct error *err)
 {
 	const struct instance *in = &worker->ctx->config.instance;
 	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)worker->call.epoch);
-	char *const argv[] = {worker->call.text, (char *)call_role_name(worker->call.role), in->node, epoch, in->resource, NULL};
+	char *const argv[] = {worker->call.text, (char *)call_role_name(worker->call.role), in->node, epoch, in->resource, nullptr};
 	const struct user_program program = {
 	    .argv = argv, .tag = worker->tag, .limit_ms = call_limit_ms(worker->timeouts), .goes_on = call_goes_on, .data = worker};
 	if (program_trust("", 0, worker->call.text, err))
@@ -118,7 +118,7 @@ static enum program_end attempt(struct worker *worker, struct error *err)
 	if (!request_stands(worker))
 		return PROGRAM_CANCELLED;
 	if (worker->call.role == CALL_PRIMARY)
-		(void)note_set(worker->ctx, NOTE_HOOK_UNSURE, epoch, NULL);
+		(void)note_set(worker->ctx, NOTE_HOOK_UNSURE, epoch, nullptr);
 	enum program_end end = user_program_run(&program, err);
 	worker->timeouts += end == PROGRAM_TIMED_OUT;
 	return end;
@@ -142,10 +142,10 @@ static void success_note(struct worker *worker)
 		return;
 	log_info("on_role_change (%s) has succeeded, for epoch %llu", call_role_name(worker->call.role),
 		 (unsigned long long)worker->call.epoch);
-	str_set(&worker->failure, NULL);
+	str_set(&worker->failure, nullptr);
 	note_remove(ctx, NOTE_HOOK_FAILURE);
 	(void)outcome_publish(worker, CALL_DONE);
-	(void)note_set(ctx, NOTE_HOOK_DONE, worker->request, NULL);
+	(void)note_set(ctx, NOTE_HOOK_DONE, worker->request, nullptr);
 }
 
 /* Tells whether this process is to go on. It outlives an upgrade, because no monitor may follow that would repeat its call. */
@@ -202,10 +202,10 @@ static int worker_main(void *data)
 	struct context *ctx = worker->ctx;
 	int lock = -1;
 	bool calls = role_call_parse(worker->request, &worker->call);
-	if (calls && proc_of_pid(getpid(), &worker->self, NULL) == 0)
-		(void)proc_later(worker_watch, worker, NULL);
+	if (calls && proc_of_pid(getpid(), &worker->self, nullptr) == 0)
+		(void)proc_later(worker_watch, worker, nullptr);
 	/* One call at a time: the lock waits for the previous worker, and the sweep ends what that has left. */
-	while (proc_lock(note_path(ctx, NOTE_HOOK_LOCK), &lock, NULL)) {
+	while (proc_lock(note_path(ctx, NOTE_HOOK_LOCK), &lock, nullptr)) {
 		if (!calls_go_on(worker))
 			return 0;
 		clock_pause_ms(LOOK_MS / 10);
@@ -224,7 +224,7 @@ static int worker_main(void *data)
 		(void)outcome_publish(worker, worker->failure ? CALL_FAILED : CALL_PENDING);
 	if (calls && !str_equal(done, worker->request))
 		calls_repeat(worker);
-	if (!calls && attribute_set(worker->ctx, ATTRIBUTE_HOOK, NULL, clock_now_ms() + ANSWER_MS, &worker->ctx->last) == 0 &&
+	if (!calls && attribute_set(worker->ctx, ATTRIBUTE_HOOK, nullptr, clock_now_ms() + ANSWER_MS, &worker->ctx->last) == 0 &&
 	    request_stands(worker))
 		note_remove(ctx, NOTE_HOOK);
 	return 0;
@@ -236,5 +236,5 @@ void hook_worker_start(struct context *ctx)
 	_cleanup_free_ char *request = note_get(ctx, NOTE_HOOK), *tag = str_printf("SYSTOLE_CALL=%s:%s", in->node, in->resource);
 	struct worker worker = {.ctx = ctx, .request = request, .tag = tag};
 	if (request && worker_start(ctx, WORKER_HOOK, "", worker_main, &worker))
-		(void)note_set(ctx, NOTE_HOOK_FAILURE, ctx->unstarted.sentence, NULL);
+		(void)note_set(ctx, NOTE_HOOK_FAILURE, ctx->unstarted.sentence, nullptr);
 }

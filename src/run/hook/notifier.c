@@ -24,14 +24,14 @@ enum {
 /* Tells whether the stored CIB names the alert agent. The command finds out whether that has a recipient. */
 static bool has_alert(const struct context *ctx)
 {
-	_cleanup_free_ char *cib = ctx->config.instance.clustered ? store_read(CLUSTER_CIB_FILE, CIB_BYTES) : NULL;
+	_cleanup_free_ char *cib = ctx->config.instance.clustered ? store_read(CLUSTER_CIB_FILE, CIB_BYTES) : nullptr;
 	return cib && strstr(cib, "alert_systole");
 }
 
 /* Runs one look, in a process of its own. It also starts the timer, which goes on when no server and so no monitor runs. */
 static void look_run(void *data)
 {
-	_cleanup_free_ char *metrics = NULL;
+	_cleanup_free_ char *metrics = nullptr;
 	struct error err;
 	log_close();
 	(void)kernel_close_range(3, INT_MAX); /* the action's connections and locks must end with it */
@@ -65,6 +65,6 @@ void notifier_tend(struct context *ctx)
 
 void notifier_look_note(void)
 {
-	if (dir_make(METRICS_DIRECTORY, 0700, 0, 0, NULL) == 0)
-		(void)file_write(LOOKED_FILE, "", 0600, NULL);
+	if (dir_make(METRICS_DIRECTORY, 0700, 0, 0, nullptr) == 0)
+		(void)file_write(LOOKED_FILE, "", 0600, nullptr);
 }

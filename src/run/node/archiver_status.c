@@ -8,7 +8,7 @@
 
 bool archiver_status_read(const struct context *ctx, struct archiver_status *ret)
 {
-	_cleanup_free_ char *text = ctx->config.archive ? note_get(ctx, NOTE_ARCHIVER_STATUS) : NULL;
+	_cleanup_free_ char *text = ctx->config.archive ? note_get(ctx, NOTE_ARCHIVER_STATUS) : nullptr;
 	return archiver_status_parse(text, ret);
 }
 

@@ -38,7 +38,7 @@ static bool is_said(const char *file, const char *before, const char *sentence)
 void attribute_update_failed(const struct context *ctx, const char *name, const char *file, const struct error *why)
 {
 	log_warning("node attribute %s: %s", name, why->sentence);
-	(void)store_write(ctx, file, ATTRIBUTE_UNSURE, NULL);
+	(void)store_write(ctx, file, ATTRIBUTE_UNSURE, nullptr);
 }
 
 #define ATTRIBUTES_MS 3000
@@ -55,7 +55,7 @@ int attribute_set(const struct context *ctx, enum attribute attribute, const cha
 {
 	_cleanup_free_ char *name = attribute_name(ctx->config.instance.resource, attribute);
 	enum attr_kind kind = attribute_rows[attribute].in_cib ? ATTR_TRANSIENT : ATTR_PRIVATE;
-	return cluster_attr_set(name, str_empty(value) ? NULL : value, kind, deadline_ms, err);
+	return cluster_attr_set(name, str_empty(value) ? nullptr : value, kind, deadline_ms, err);
 }
 
 int attribute_query(const char *resource, enum attribute attribute, uint64_t deadline_ms, struct attr_values *ret)
@@ -102,7 +102,7 @@ enum tri reads_published(const struct context *ctx)
 
 void reads_forget(const struct context *ctx)
 {
-	(void)file_write(ctx->reads_file, "?", 0600, NULL);
+	(void)file_write(ctx->reads_file, "?", 0600, nullptr);
 }
 
 #define WORD_DUE '?' /* begins the copy of db-state if the attribute must be written again, whatever comes next */
@@ -118,12 +118,12 @@ void attributes_reset(const struct context *ctx)
 	/* The health routes quote the copy, and a probe does not end a divergence. */
 	_cleanup_free_ char *due = str_printf("%c%s", WORD_DUE, note_exists(ctx, NOTE_DIVERGED) == PRESENCE_YES ? STATE_DIVERGED : "");
 	/* A probe where nothing has run makes no directory for these. */
-	(void)file_write(ctx->word_file, due, 0600, NULL);
-	(void)file_write(ctx->reads_file, reads_published(ctx) == TRI_YES ? READS_DUE : "?", 0600, NULL);
+	(void)file_write(ctx->word_file, due, 0600, nullptr);
+	(void)file_write(ctx->reads_file, reads_published(ctx) == TRI_YES ? READS_DUE : "?", 0600, nullptr);
 	for (enum attribute i = 0; i < ATTRIBUTE_COUNT; i++) {
-		_cleanup_free_ char *copy = attribute_rows[i].reset ? copy_path(ctx, i) : NULL;
+		_cleanup_free_ char *copy = attribute_rows[i].reset ? copy_path(ctx, i) : nullptr;
 		if (copy)
-			(void)file_write(copy, "?", 0600, NULL);
+			(void)file_write(copy, "?", 0600, nullptr);
 	}
 }
 

@@ -42,7 +42,7 @@ static void deadlines_set(struct context *ctx)
 
 static void next_credentials_read(struct context *ctx)
 {
-	_cleanup_free_ char *path = str_printf("%s" CREDENTIALS_NEXT, ctx->config.credentials), *text = NULL;
+	_cleanup_free_ char *path = str_printf("%s" CREDENTIALS_NEXT, ctx->config.credentials), *text = nullptr;
 	_cleanup_(credentials_clear) struct credentials next = {0};
 	struct error ignored;
 	if (file_read_secret(path, 65536, &text, &ignored) || !text)
@@ -56,16 +56,16 @@ char *context_credentials_derived(const struct context *ctx, const char *text)
 {
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
 	if (credentials_parse("", text, &parsed, &(struct error){0}) == 0)
-		return NULL;
+		return nullptr;
 	/* A node that has run, or has a cluster's data, has had passwords, which need not be the derived ones. */
 	_cleanup_free_ char *schema = str_printf("%s/systole", ctx->config.datadir);
 	bool is_new = note_exists(ctx, NOTE_PARAMETERS) == PRESENCE_NO && path_exists(schema) == PRESENCE_NO;
-	return is_new ? cluster_key_fill(text) : NULL;
+	return is_new ? cluster_key_fill(text) : nullptr;
 }
 
 int context_read_credentials(struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	if (!ctx->config.credentials)
 		return 0;
 	if (file_read_secret(ctx->config.credentials, 65536, &text, err)) {
@@ -87,7 +87,7 @@ int context_read_credentials(struct context *ctx, struct error *err)
 	credentials_clear(&ctx->credentials);
 	ctx->credentials = parsed;
 	next_credentials_read(ctx);
-	const char *missing = NULL;
+	const char *missing = nullptr;
 	if (ctx->config.instance.clone_max > 1 && !ctx->credentials.replication.user)
 		missing = "[replication] section: user= and password= of the replication account";
 	else if (ctx->config.other_site.host && !ctx->credentials.site.user)
@@ -147,7 +147,7 @@ int context_open_over(struct context *ctx, char *const *env, char *const *kept, 
 
 int context_open(struct context *ctx, char *const *env, struct error *err)
 {
-	return context_open_over(ctx, env, NULL, NULL, err);
+	return context_open_over(ctx, env, nullptr, nullptr, err);
 }
 
 int context_open_bare(struct context *ctx, char *const *env, struct error *err)
@@ -178,8 +178,8 @@ void context_close(struct context *ctx)
 	gtid_set_free(ctx->relay_received);
 	gtid_set_free(ctx->drain.first);
 	strbuf_clear(&ctx->cut_ids);
-	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
-		str_set(owned[i], NULL);
+	for (size_t i = 0; i < countof(owned); i++)
+		str_set(owned[i], nullptr);
 	store_close(ctx);
 	credentials_clear(&ctx->credentials);
 	config_clear(&ctx->config);
@@ -188,21 +188,21 @@ void context_close(struct context *ctx)
 void context_disconnect(struct context *ctx)
 {
 	sql_close(ctx->sql);
-	ctx->sql = NULL;
+	ctx->sql = nullptr;
 }
 
 /* Which row of the table the server that answers belongs to; NULL: none. */
 static const struct dialect *dialect_of(struct sql *sql, struct server_version *ret_version)
 {
 	const char *info = sql_server_info(sql);
-	return info && server_version_parse(info, ret_version) ? dialect_for(ret_version) : NULL;
+	return info && server_version_parse(info, ret_version) ? dialect_for(ret_version) : nullptr;
 }
 
 /* Every session of the agent begins here: no global setting of a server's changes what its statements mean. */
 static enum sql_outcome session_open(const struct sql_target *target, uint64_t deadline_ms, struct sql **ret, struct error *err)
 {
 	struct server_version version;
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	enum sql_outcome outcome = sql_open(target, deadline_ms, &sql, err);
 	if (outcome == SQL_UNREACHABLE && target->socket) {
 		_cleanup_free_ char *hidden = str_printf("%s" SOCKET_SUSPENDED, target->socket);
@@ -212,7 +212,7 @@ static enum sql_outcome session_open(const struct sql_target *target, uint64_t d
 		if (outcome == SQL_UNREACHABLE) /* it may have got its name back meanwhile */
 			outcome = sql_open(target, deadline_ms, &sql, err);
 	}
-	const struct dialect *dialect = outcome == SQL_OK ? dialect_of(sql, &version) : NULL;
+	const struct dialect *dialect = outcome == SQL_OK ? dialect_of(sql, &version) : nullptr;
 	if (dialect)
 		outcome = sql_run(sql, dialect_statement(dialect, STATEMENT_SESSION), deadline_ms, err);
 	/* MariaDB lets an account whose password has expired in, and SET is all that it may. */
@@ -273,7 +273,7 @@ enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, stru
 	if ((outcome == SQL_DENIED || outcome == SQL_UNKNOWN) && account->user && clock_left_ms(deadline_ms) > 0) {
 		struct error ignored;
 		target.user = "root";
-		target.password = NULL;
+		target.password = nullptr;
 		if (session_open(&target, deadline_ms, &ctx->sql, &ignored) == SQL_OK)
 			outcome = SQL_OK;
 	}
@@ -283,7 +283,7 @@ enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, stru
 bool context_as_root(struct context *ctx)
 {
 	const struct sql_target target = {.socket = ctx->config.socket, .user = "root"};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error ignored;
 	if (session_open(&target, clock_now_ms() + ctx->answer_ms, &sql, &ignored) != SQL_OK)
 		return false;
@@ -299,7 +299,7 @@ static char *quote(void *context, const char *text)
 
 static char *render(struct sql *sql, const char *text, const struct statement_arg *args, size_t count, struct error *err)
 {
-	char *statement = text ? statement_render(text, args, count, quote, sql) : NULL;
+	char *statement = text ? statement_render(text, args, count, quote, sql) : nullptr;
 	if (!statement)
 		error_set(err, OCF_ERR_GENERIC, "this server has no statement for that");
 	return statement;
@@ -391,7 +391,7 @@ char *context_found(struct context *ctx, struct sql *sql, enum statement stateme
 	struct sql_rows rows = {0};
 	struct error ignored;
 	if (dialect_statement(ctx->dialect, statement))
-		(void)context_query(ctx, sql, statement, &rows, &ignored, NULL);
+		(void)context_query(ctx, sql, statement, &rows, &ignored, nullptr);
 	char *found = str_dup(sql_value(&rows, 0, "found"));
 	sql_rows_clear(&rows);
 	if (found)
@@ -403,8 +403,8 @@ char *context_lacks(struct context *ctx, struct sql *sql, const char *const *gra
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
-	bool shown = context_query(ctx, sql, STATEMENT_GRANTS, &rows, &ignored, NULL) == SQL_OK && rows.columns == 1;
-	char *missing = shown ? grants_missing(grants, rows.values, rows.rows) : NULL;
+	bool shown = context_query(ctx, sql, STATEMENT_GRANTS, &rows, &ignored, nullptr) == SQL_OK && rows.columns == 1;
+	char *missing = shown ? grants_missing(grants, rows.values, rows.rows) : nullptr;
 	sql_rows_clear(&rows);
 	return missing;
 }
@@ -413,7 +413,7 @@ char *context_lacks(struct context *ctx, struct sql *sql, const char *const *gra
 static bool is_of_an_agent(const struct proc *proc)
 {
 	_cleanup_free_ char *closed = proc_option(proc, "--read_only");
-	return closed != NULL;
+	return closed != nullptr;
 }
 
 /* A marker is gone with /run, and an operator has none. Whoever started such a server, and where this resource looks for it, meant one for this
@@ -432,7 +432,7 @@ static char *remedy_for(const struct context *ctx, const struct proc *proc)
 		return str_printf("another resource uses %s, give each its own", ctx->config.datadir);
 	if (!unit || str_equal(unit, "pacemaker"))
 		return str_printf("end process %d", (int)proc->pid);
-	_cleanup_free_ char *all = units_remedy("", &ctx->config, NULL);
+	_cleanup_free_ char *all = units_remedy("", &ctx->config, nullptr);
 	if (!str_in_list(all, unit))
 		return str_printf("systemctl disable --now %s", unit);
 	return str_dup(all);
@@ -442,7 +442,7 @@ int context_find_server(struct context *ctx, struct error *err)
 {
 	struct proc found = {0};
 	ctx->server = (struct proc){0};
-	str_set(&ctx->stranger, NULL);
+	str_set(&ctx->stranger, nullptr);
 	if (proc_marker_read(ctx->server_marker, &ctx->server, err))
 		return -1;
 	if (ctx->server.pid != 0 && proc_state(&ctx->server) != PROC_DEAD)
@@ -459,14 +459,14 @@ int context_find_server(struct context *ctx, struct error *err)
 
 int context_find_dialect(struct context *ctx, struct error *err)
 {
-	char *const argv[] = {ctx->config.binary, (char *)"--no-defaults", (char *)"--version", NULL};
+	char *const argv[] = {ctx->config.binary, (char *)"--no-defaults", (char *)"--version", nullptr};
 	const struct proc_helper helper = {.argv = argv, .input = -1};
-	_cleanup_free_ char *out = NULL;
+	_cleanup_free_ char *out = nullptr;
 	struct server_version version;
 	int status = 0;
 	if (ctx->dialect)
 		return 0;
-	if (proc_help(&helper, clock_now_ms() + 10000, &status, &out, NULL, err))
+	if (proc_help(&helper, clock_now_ms() + 10000, &status, &out, nullptr, err))
 		return error_wrap(err, "parameter binary");
 	if (status != 0 || !out || !server_version_parse(out, &version))
 		return error_set(err, OCF_ERR_INSTALLED, "parameter binary: %s --version does not print a server's version",

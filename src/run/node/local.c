@@ -24,7 +24,7 @@ static int unreadable(const struct context *ctx, struct error *err)
 
 int local_read(const struct context *ctx, struct local_state *ret, struct error *err)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct local_state state = {.role = ROLE_REPLICA};
 	struct fields fields;
 	if (note_read(ctx, NOTE_LOCAL, &text, err))
@@ -57,9 +57,9 @@ static int local_write(const struct context *ctx, const struct local_state *stat
 	_cleanup_free_ char *text = str_printf("promised=%llu primary_epoch=%llu role=%s%s%s\n", (unsigned long long)state->promised,
 					       (unsigned long long)state->primary_epoch, role_name(state->role), record, identity);
 	if (store_write_durably(ctx, ctx->local_file, text, err))
-		return file_write_by_spare(ctx->local_file, note_path(ctx, NOTE_SPARE), text, NULL);
+		return file_write_by_spare(ctx->local_file, note_path(ctx, NOTE_SPARE), text, nullptr);
 	if (note_exists(ctx, NOTE_SPARE) == PRESENCE_NO)
-		(void)note_set(ctx, NOTE_SPARE, text, NULL);
+		(void)note_set(ctx, NOTE_SPARE, text, nullptr);
 	return 0;
 }
 
@@ -103,10 +103,9 @@ int local_promise(const struct context *ctx, uint64_t epoch, struct error *err)
 	return local_change(ctx, promise, &epoch, err);
 }
 
-static int keep_record(struct local_state *state, const void *what, struct error *err)
+static int keep_record(struct local_state *state, const void *what, struct error *)
 {
 	const struct record *record = what;
-	(void)err;
 	if (!record_newer(record, &state->record))
 		return 0;
 	state->record = *record;
@@ -118,10 +117,9 @@ int local_keep_record(const struct context *ctx, const struct record *record, st
 	return local_change(ctx, keep_record, record, err);
 }
 
-static int keep_identity(struct local_state *state, const void *what, struct error *err)
+static int keep_identity(struct local_state *state, const void *what, struct error *)
 {
 	const struct identity *identity = what;
-	(void)err;
 	if (identity_equal(identity, &state->identity))
 		return 0;
 	state->identity = *identity;
@@ -157,22 +155,19 @@ int local_take_role(const struct context *ctx, uint64_t epoch, const struct reco
 	return local_change(ctx, take_role, &promotion, err);
 }
 
-static int drop_role(struct local_state *state, const void *what, struct error *err)
+static int drop_role(struct local_state *state, const void *, struct error *)
 {
-	(void)what;
-	(void)err;
 	state->role = ROLE_REPLICA;
 	return 1;
 }
 
 int local_drop_role(const struct context *ctx, struct error *err)
 {
-	return local_change(ctx, drop_role, NULL, err);
+	return local_change(ctx, drop_role, nullptr, err);
 }
 
-static int unchanged(struct local_state *state, const void *what, struct error *err)
+static int unchanged(struct local_state *, const void *, struct error *)
 {
-	(void)state, (void)what, (void)err;
 	return 1;
 }
 
@@ -181,5 +176,5 @@ int local_rehearse(const struct context *ctx, struct error *err)
 	_cleanup_free_ char *trial = str_printf("%s.trial", note_path(ctx, NOTE_SPARE));
 	if (note_exists(ctx, NOTE_SPARE) == PRESENCE_YES && store_write_durably(ctx, trial, "trial\n", &(struct error){0}) == 0)
 		return file_remove(trial, err);
-	return local_change(ctx, unchanged, NULL, err);
+	return local_change(ctx, unchanged, nullptr, err);
 }

@@ -16,7 +16,7 @@ int marks_identity_read(struct context *ctx, struct sql *sql, struct identity *r
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct identity identity = {0};
 	struct error why = {0};
-	enum sql_outcome outcome = context_query(ctx, sql, STATEMENT_IDENTITY, &rows, &why, NULL);
+	enum sql_outcome outcome = context_query(ctx, sql, STATEMENT_IDENTITY, &rows, &why, nullptr);
 	if (outcome != SQL_OK && !sql_table_is_missing(sql, outcome))
 		return error_set(err, OCF_ERR_GENERIC, "the identity of the data cannot be read: %s", why.sentence);
 	const char *written = sql_value(&rows, 0, "written");
@@ -31,13 +31,13 @@ int marks_identity_write(struct context *ctx, const struct identity *identity, s
 	_cleanup_free_ char *text = identity_format(&(struct identity){.database = identity->database, .cluster = identity->cluster});
 	_cleanup_free_ char *reason = str_printf(REASON "%s", text);
 	const char *node = ctx->config.instance.node;
-	return context_do(ctx, STATEMENT_MARK, err, "epoch", "0", "node", node ? node : "localhost", "reason", reason, NULL);
+	return context_do(ctx, STATEMENT_MARK, err, "epoch", "0", "node", node ? node : "localhost", "reason", reason, nullptr);
 }
 
 int marks_create(struct context *ctx, const struct identity *identity, struct error *err)
 {
 	struct identity data = {0};
-	if (context_do(ctx, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(ctx, STATEMENT_MARK_TABLE, err, NULL) ||
+	if (context_do(ctx, STATEMENT_MARK_SCHEMA, err, nullptr) || context_do(ctx, STATEMENT_MARK_TABLE, err, nullptr) ||
 	    marks_identity_read(ctx, ctx->sql, &data, err))
 		return -1;
 	if (data.database)
@@ -59,9 +59,9 @@ static void table_clear(struct table *table)
 
 static enum sql_outcome table_read(struct context *ctx, struct sql *sql, struct table *ret, struct error *err)
 {
-	enum sql_outcome outcome = context_run(ctx, sql, STATEMENT_SEE_WAITING, err, NULL);
+	enum sql_outcome outcome = context_run(ctx, sql, STATEMENT_SEE_WAITING, err, nullptr);
 	if (outcome == SQL_OK)
-		outcome = context_query(ctx, sql, STATEMENT_MARKERS, &ret->answer, err, NULL);
+		outcome = context_query(ctx, sql, STATEMENT_MARKERS, &ret->answer, err, nullptr);
 	ret->markers.count = ret->answer.rows;
 	ret->markers.rows = mem_alloc((ret->answer.rows + 1) * sizeof(*ret->markers.rows));
 	for (size_t i = 0; i < ret->answer.rows; i++)
@@ -92,7 +92,7 @@ bool marks_differ(struct context *ctx, struct sql *one, struct sql *primary)
 	if (table_read(ctx, primary, &theirs, &ctx->last) == SQL_UNKNOWN || table_read(ctx, one, &its, &ctx->last) == SQL_UNKNOWN)
 		return true;
 	_cleanup_free_ char *mismatch = markers_mismatch(&(struct server_facts){0}, &its.markers, &theirs.markers);
-	return mismatch != NULL;
+	return mismatch != nullptr;
 }
 
 int marks_number_make(uint64_t *ret, struct error *err)

@@ -31,13 +31,13 @@ static char *parameters_text(char *const *env)
 /* An environment of the lines of this text, which is cut for it. The caller frees the list. */
 static char **lines_of(char *text)
 {
-	char **lines = NULL;
+	char **lines = nullptr;
 	size_t count = 0;
 	for (char *line = text, *end; line && (end = strchr(line, '\n')); line = end + 1) {
 		*end = '\0';
 		lines = mem_grow(lines, count + 2, sizeof(*lines));
 		lines[count++] = line;
-		lines[count] = NULL;
+		lines[count] = nullptr;
 	}
 	return lines;
 }
@@ -47,7 +47,7 @@ static char *parameters_before(const struct context *ctx, bool options)
 {
 	_cleanup_free_ char *kept = note_get(ctx, NOTE_PARAMETERS);
 	if (!kept || !options || note_exists(ctx, NOTE_OVERRULING) != PRESENCE_YES)
-		return kept ? str_dup(kept) : NULL;
+		return kept ? str_dup(kept) : nullptr;
 	return str_printf("OCF_RESKEY_config=%s\n%s", note_path(ctx, NOTE_OVERRULING), kept);
 }
 
@@ -69,7 +69,7 @@ int parameters_open(struct context *ctx, char *const *env, struct error *err)
 		return -1;
 	_cleanup_free_ char *refused = note_get(ctx, NOTE_OVERRULED);
 	bool takes_all = !rc && !refused && !default_is_wrong(ctx);
-	_cleanup_free_ char *text = takes_all ? NULL : parameters_before(ctx, refused != NULL);
+	_cleanup_free_ char *text = takes_all ? nullptr : parameters_before(ctx, refused != nullptr);
 	_cleanup_free_ char **kept = lines_of(text);
 	if (!rc && !kept)
 		return 0;
@@ -79,7 +79,7 @@ int parameters_open(struct context *ctx, char *const *env, struct error *err)
 
 char **parameters_renewed(char *const *env)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct names all = {0};
 	struct context ctx;
 	if (context_open_bare(&ctx, env, &(struct error){0}) == 0) {
@@ -91,7 +91,7 @@ char **parameters_renewed(char *const *env)
 		names_add(&all, str_dup(kept[i]));
 	for (size_t i = 0; env[i]; i++) /* of two lines the first one counts */
 		names_add(&all, str_dup(env[i]));
-	names_add(&all, NULL);
+	names_add(&all, nullptr);
 	return all.items;
 }
 
@@ -124,7 +124,7 @@ uint64_t parameters_max_lag_ms(const struct context *ctx)
 char *parameters_datadir(const struct context *ctx)
 {
 	_cleanup_(config_clear) struct config config = {0};
-	return kept_load(ctx, &config) ? str_dup(config.datadir) : NULL;
+	return kept_load(ctx, &config) ? str_dup(config.datadir) : nullptr;
 }
 
 void parameters_keep_options(const struct context *ctx)
@@ -140,14 +140,14 @@ void parameters_keep_options(const struct context *ctx)
 void parameters_launched(const struct context *ctx)
 {
 	_cleanup_free_ char *now = parameters_text(ctx->env), *text = str_printf(LAUNCHED "%s", (int)ctx->server.pid, now);
-	(void)note_set(ctx, NOTE_LAUNCHED, text, NULL);
+	(void)note_set(ctx, NOTE_LAUNCHED, text, nullptr);
 }
 
 const char *parameter_stale(const struct context *ctx)
 {
 	_cleanup_free_ char *text = note_get(ctx, NOTE_LAUNCHED), *first = str_printf(LAUNCHED, (int)ctx->server.pid);
 	if (!text || !str_starts(text, first))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < param_count; i++) {
 		if (param_table[i].reloadable)
 			continue;
@@ -158,7 +158,7 @@ const char *parameter_stale(const struct context *ctx)
 		if (strstr(text, key) && !strstr(text, line))
 			return param_table[i].name;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* The server reads it as its own user, and must not change it: root runs the server with it, too. */
@@ -185,7 +185,7 @@ static void config_replace(struct context *ctx, struct config *config)
 	context_name_files(ctx);
 	context_disconnect(ctx);
 	credentials_clear(&ctx->credentials);
-	ctx->dialect = NULL;
+	ctx->dialect = nullptr;
 	ctx->starts_failed = 0;
 	ctx->options_refused = ctx->zone_missing = false;
 }
@@ -232,6 +232,6 @@ enum scheduler scheduler_remember(const struct context *ctx, const struct user_o
 {
 	enum scheduler configured = scheduler_configured(&ctx->config, ctx->dialect, options);
 	_cleanup_free_ char *text = str_printf("%d", (int)configured);
-	(void)note_set(ctx, NOTE_SCHEDULER, text, NULL);
+	(void)note_set(ctx, NOTE_SCHEDULER, text, nullptr);
 	return configured;
 }

@@ -9,14 +9,14 @@
 
 static char *list_read(const struct context *ctx)
 {
-	return note_age_ms(ctx, NOTE_REBUILDS) < REMEMBERED_MS ? note_get(ctx, NOTE_REBUILDS) : NULL;
+	return note_age_ms(ctx, NOTE_REBUILDS) < REMEMBERED_MS ? note_get(ctx, NOTE_REBUILDS) : nullptr;
 }
 
 void rebuilds_observe(const struct context *ctx, struct facts *facts)
 {
 	_cleanup_free_ char *list = list_read(ctx);
-	char *rest = NULL;
-	for (const char *line = list ? strtok_r(list, "\n", &rest) : NULL; line; line = strtok_r(NULL, "\n", &rest)) {
+	char *rest = nullptr;
+	for (const char *line = list ? strtok_r(list, "\n", &rest) : nullptr; line; line = strtok_r(nullptr, "\n", &rest)) {
 		if (!facts->rebuilds++)
 			str_set(&facts->rebuild_cause, line);
 		facts->rebuilds_alike += str_equal(line, facts->rebuild_cause);

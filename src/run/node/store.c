@@ -23,9 +23,9 @@ static const struct {
 	mode_t mode;
 	const char *in_manual;
 } directories[] = {
-    [STORE_BOOT] = {OWN(run_dir), SYSTOLE_RUNDIR, 0755, NULL},
+    [STORE_BOOT] = {OWN(run_dir), SYSTOLE_RUNDIR, 0755, nullptr},
     [STORE_LASTING] = {OWN(state_dir), SYSTOLE_STATEDIR, 0700, "/var/lib/systole/RESOURCE"},
-    [STORE_WITH_DATA] = {OWN(config.datadir), NULL, 0, "DATADIR"},
+    [STORE_WITH_DATA] = {OWN(config.datadir), nullptr, 0, "DATADIR"},
 };
 
 /* Every file and directory of a resource, but those of workers and attributes. Of a name with a star there are several, and the path is what
@@ -320,7 +320,7 @@ static const struct {
 	.meaning = "[kept data](../runbooks/kept-data.md): old data that may have rows which the primary lacks. Systole never removes it"},
 };
 /* clang-format on */
-_Static_assert(ARRAY_LENGTH(notes) == NOTE_COUNT, "every note has a row");
+static_assert(countof(notes) == NOTE_COUNT, "every note has a row");
 
 static char **path_at(const struct context *ctx, enum note_id note)
 {
@@ -340,7 +340,7 @@ void context_name_files(struct context *ctx)
 		const char *directory = directory_at(ctx, notes[i].lifetime), *name = notes[i].name;
 		free(*path_at(ctx, i));
 		/* That of the data may not be configured. */
-		*path_at(ctx, i) = directory ? str_printf("%s/%.*s", directory, (int)strcspn(name, "*"), name) : NULL;
+		*path_at(ctx, i) = directory ? str_printf("%s/%.*s", directory, (int)strcspn(name, "*"), name) : nullptr;
 	}
 }
 
@@ -353,13 +353,13 @@ void store_open(struct context *ctx, const char *resource)
 
 void store_close(struct context *ctx)
 {
-	str_set(&ctx->run_dir, NULL);
-	str_set(&ctx->state_dir, NULL);
+	str_set(&ctx->run_dir, nullptr);
+	str_set(&ctx->state_dir, nullptr);
 	for (enum note_id i = 0; i < NOTE_COUNT; i++)
 		if (notes[i].member || ctx->paths)
-			str_set(path_at(ctx, i), NULL);
+			str_set(path_at(ctx, i), nullptr);
 	free(ctx->paths);
-	ctx->paths = NULL;
+	ctx->paths = nullptr;
 }
 
 char *store_resources(enum store_lifetime lifetime)
@@ -367,7 +367,7 @@ char *store_resources(enum store_lifetime lifetime)
 	_cleanup_free_ char *pattern = str_printf("%s/*", directories[lifetime].above);
 	struct strbuf names = {0};
 	glob_t found = {0};
-	if (glob(pattern, GLOB_ONLYDIR, NULL, &found) == 0)
+	if (glob(pattern, GLOB_ONLYDIR, nullptr, &found) == 0)
 		for (size_t i = 0; i < found.gl_pathc; i++)
 			strbuf_addf(&names, "%s%s", i ? " " : "", strrchr(found.gl_pathv[i], '/') + 1);
 	globfree(&found);
@@ -410,8 +410,8 @@ int store_write_durably(const struct context *ctx, const char *path, const char 
 
 char *store_read(const char *path, size_t max)
 {
-	char *text = NULL;
-	(void)file_read(path, max, &text, NULL);
+	char *text = nullptr;
+	(void)file_read(path, max, &text, nullptr);
 	return text;
 }
 
@@ -419,7 +419,7 @@ void store_remove(const char *path)
 {
 	/* Monitors remove many notes that are not there. One question is cheaper than the walk along a path. */
 	if (lstat(path, &(struct stat){0}) == 0)
-		(void)file_remove(path, NULL);
+		(void)file_remove(path, nullptr);
 }
 
 int store_remove_tree(const char *path, struct error *err)
@@ -431,7 +431,7 @@ int store_remove_tree(const char *path, struct error *err)
 
 const char *note_path(const struct context *ctx, enum note_id note)
 {
-	return notes[note].member || ctx->paths ? *path_at(ctx, note) : NULL;
+	return notes[note].member || ctx->paths ? *path_at(ctx, note) : nullptr;
 }
 
 int note_read(const struct context *ctx, enum note_id note, char **ret_text, struct error *err)
@@ -441,8 +441,8 @@ int note_read(const struct context *ctx, enum note_id note, char **ret_text, str
 
 char *note_get(const struct context *ctx, enum note_id note)
 {
-	char *text = NULL;
-	(void)note_read(ctx, note, &text, NULL);
+	char *text = nullptr;
+	(void)note_read(ctx, note, &text, nullptr);
 	return text;
 }
 

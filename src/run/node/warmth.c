@@ -10,7 +10,7 @@ void warmth_write(const struct context *ctx, const char *word, uint64_t pause_ms
 {
 	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)(clock_now_ms() + pause_ms), word);
 	if (worker_goes_on(ctx, WORKER_WARMER))
-		(void)note_set(ctx, NOTE_WARMTH, text, NULL);
+		(void)note_set(ctx, NOTE_WARMTH, text, nullptr);
 }
 
 char *warmth_read(const struct context *ctx, uint64_t *ret_due_ms)

@@ -45,7 +45,7 @@ static void file_set(const struct context *ctx, enum worker_id id, const char *s
 {
 	_cleanup_free_ char *path = path_of(ctx, id, suffix);
 	if (text)
-		(void)store_write(ctx, path, text, NULL);
+		(void)store_write(ctx, path, text, nullptr);
 	else
 		store_remove(path);
 }
@@ -55,14 +55,14 @@ static char *failure_get(const struct context *ctx, enum worker_id id, const cha
 {
 	_cleanup_free_ char *path = path_of(ctx, id, suffix);
 	uint64_t age_ms, limit_ms = worker_rows[id].resident ? RESIDENT_MS : OCCASIONAL_MS;
-	return file_age_ms(path, &age_ms) && age_ms < limit_ms ? store_read(path, FILE_MAX) : NULL;
+	return file_age_ms(path, &age_ms) && age_ms < limit_ms ? store_read(path, FILE_MAX) : nullptr;
 }
 
 struct proc worker_process(const struct context *ctx, enum worker_id id)
 {
 	_cleanup_free_ char *marker = path_of(ctx, id, "");
 	struct proc named = {0};
-	(void)proc_marker_read(marker, &named, NULL);
+	(void)proc_marker_read(marker, &named, nullptr);
 	return named;
 }
 
@@ -82,7 +82,7 @@ bool worker_is_wanted(const struct context *ctx, enum worker_id id)
 {
 	_cleanup_free_ char *marker = path_of(ctx, id, "");
 	if (worker_rows[id].beats)
-		(void)utimensat(AT_FDCWD, marker, NULL, 0);
+		(void)utimensat(AT_FDCWD, marker, nullptr, 0);
 	return worker_process(ctx, id).pid == getpid();
 }
 
@@ -144,14 +144,14 @@ void worker_enter(struct context *ctx, enum worker_id id)
 	const struct worker_row *row = &worker_rows[id];
 	_cleanup_free_ char *name = str_printf("systole-%s", row->name);
 	prctl(PR_SET_NAME, name);
-	ctx->sql = NULL; /* the parent's */
+	ctx->sql = nullptr; /* the parent's */
 	if (row->urgent)
 		(void)setpriority(PRIO_PROCESS, 0, PRIO_MIN);
 	if (row->expendable)
 		proc_oom_score_set("1000");
 	if (row->no_passwords)
 		credentials_clear(&ctx->credentials);
-	log_open(ctx->config.instance.resource, row->name, getenv("HA_LOGFACILITY"), NULL);
+	log_open(ctx->config.instance.resource, row->name, getenv("HA_LOGFACILITY"), nullptr);
 	log_append_to(ctx->worker_log);
 }
 
@@ -161,7 +161,7 @@ static int launch_run(void *data)
 	worker_enter(launch->ctx, launch->id);
 	cluster_keep_module();
 	int rc = launch->work(launch->data);
-	file_set(launch->ctx, launch->id, CRASHES, NULL);
+	file_set(launch->ctx, launch->id, CRASHES, nullptr);
 	context_disconnect(launch->ctx); /* or the server logs an aborted connection */
 	cluster_close();
 	return rc;
@@ -177,7 +177,7 @@ static void crash_count(const struct context *ctx, enum worker_id id)
 	if (number_or(before, 0) < CRASHES_SHOWN)
 		log_warning("systole-%s, process %d, has crashed or was killed: it is started again", worker_rows[id].name, (int)last.pid);
 	file_set(ctx, id, CRASHES, count);
-	file_set(ctx, id, "", NULL);
+	file_set(ctx, id, "", nullptr);
 }
 
 int worker_start(struct context *ctx, enum worker_id id, const char *purpose, int (*work)(void *data), void *data)
@@ -189,11 +189,11 @@ int worker_start(struct context *ctx, enum worker_id id, const char *purpose, in
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
 	file_set(ctx, id, PURPOSE, now);
-	(void)store_make(ctx, STORE_LASTING, NULL);
+	(void)store_make(ctx, STORE_LASTING, nullptr);
 	/* A log that cannot be opened keeps no worker from running: syslog has its lines, too. */
 	if (proc_detach(marker, ctx->worker_log, launch_run, &launch, &err) == 0 ||
-	    proc_detach(marker, NULL, launch_run, &launch, &err) == 0) {
-		file_set(ctx, id, REFUSAL, NULL);
+	    proc_detach(marker, nullptr, launch_run, &launch, &err) == 0) {
+		file_set(ctx, id, REFUSAL, nullptr);
 		return 0;
 	}
 	error_set(&ctx->unstarted, err.code, "systole-%s cannot start, so nothing %s: %s", worker_rows[id].name, worker_rows[id].meaning,
@@ -202,15 +202,15 @@ int worker_start(struct context *ctx, enum worker_id id, const char *purpose, in
 		log_warning("%s", ctx->unstarted.sentence);
 	file_set(ctx, id, REFUSAL, ctx->unstarted.sentence);
 	if (worker_runs(ctx, id))
-		file_set(ctx, id, PURPOSE, NULL);
+		file_set(ctx, id, PURPOSE, nullptr);
 	return -1;
 }
 
 void worker_stop(const struct context *ctx, enum worker_id id)
 {
 	static const char *const suffixes[] = {"", PURPOSE, REFUSAL, CRASHES};
-	for (size_t i = 0; i < ARRAY_LENGTH(suffixes); i++)
-		file_set(ctx, id, suffixes[i], NULL);
+	for (size_t i = 0; i < countof(suffixes); i++)
+		file_set(ctx, id, suffixes[i], nullptr);
 }
 
 int worker_abort(struct context *ctx, enum worker_id id, struct error *err)
@@ -231,18 +231,18 @@ static char *worker_trouble(const struct context *ctx, enum worker_id id)
 		return str_printf("systole-%s has crashed or was killed %s times. See journalctl -k, and %s", row->name, crashes,
 				  ctx->worker_log);
 	if (!file_age_ms(marker, &age_ms) || age_ms < HANGS_MS)
-		return NULL;
+		return nullptr;
 	const struct proc named = worker_process(ctx, id);
 	enum proc_state state = named.pid ? proc_state(&named) : PROC_DEAD;
 	if (state == PROC_STOPPED || (state == PROC_ALIVE && row->beats && !proc_is_replaced(&named)))
 		return str_printf("systole-%s hangs, so nothing %s. To restart it: kill -9 %d", row->name, row->meaning, (int)named.pid);
-	return NULL;
+	return nullptr;
 }
 
 char *workers_trouble(const struct context *ctx)
 {
-	char *message = NULL;
+	char *message = nullptr;
 	for (enum worker_id id = 0; id < WORKER_COUNT && !message; id++)
-		message = worker_rows[id].marker ? worker_trouble(ctx, id) : NULL;
+		message = worker_rows[id].marker ? worker_trouble(ctx, id) : nullptr;
 	return message || !*ctx->unstarted.sentence ? message : str_dup(ctx->unstarted.sentence);
 }

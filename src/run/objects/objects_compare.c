@@ -59,7 +59,7 @@ static bool each_read(struct session *server, const char *each, struct object *o
 {
 	_cleanup_free_ char *schema = name_quoted(object->home), *name = name_quoted(object->name),
 			    *both = str_printf("%s.%s", schema, name);
-	_cleanup_free_ char *query = statement_render(each, &(struct statement_arg){"table", both}, 1, NULL, NULL);
+	_cleanup_free_ char *query = statement_render(each, &(struct statement_arg){"table", both}, 1, nullptr, nullptr);
 	if (!session_read(server, query) || server->answer.rows != 1)
 		return false;
 	object->digest = row_digest(&server->answer, 0);
@@ -94,12 +94,12 @@ static bool group_read(struct run *run, struct session *server, enum object_grou
 	const char *grant = object_group_grant(group);
 	if (grant && !session_read(server, dialect_statement(dialect_for(&server->version), STATEMENT_GRANTS)))
 		return false;
-	_cleanup_free_ char *lacking = grants_missing((const char *const[]){grant, NULL}, server->answer.values, server->answer.rows);
+	_cleanup_free_ char *lacking = grants_missing((const char *const[]){grant, nullptr}, server->answer.values, server->answer.rows);
 	if (lacking) {
 		server->cause = UNCOMPARED_DENIED;
 		return false;
 	}
-	for (const struct object_source *source = NULL; (source = object_source_next(&server->version, group, source));)
+	for (const struct object_source *source = nullptr; (source = object_source_next(&server->version, group, source));)
 		if (!source_read(run, server, source, ret))
 			return false;
 	object_list_sort(ret);
@@ -115,16 +115,16 @@ static char *activity_read(struct session *reference, enum object_group group)
 	_cleanup_free_ char *counters = object_group_counters(group);
 	_cleanup_strbuf_ struct strbuf activity = {0};
 	if (!session_read(reference, counters))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < reference->answer.rows; i++)
 		strbuf_addf(&activity, "%" PRIu64 " ", row_digest(&reference->answer, i));
 	if (group == GROUP_ACCOUNTS && reference->version.flavour == GTID_FLAVOUR_MARIADB) {
 		if (!session_read(reference, OBJECTS_PASSWORDS_SET) || !session_found(reference))
-			return NULL;
+			return nullptr;
 		strbuf_add(&activity, session_found(reference));
 	}
 	bool is_quiet = session_read(reference, OBJECTS_DDL_RUNNING) && str_equal(session_found(reference), "0");
-	return is_quiet ? strbuf_take(&activity) : NULL;
+	return is_quiet ? strbuf_take(&activity) : nullptr;
 }
 
 /* Lists the group on all servers, and renews the nodes' mismatches. Returns the nodes that have answered. *ret_steady gets those whose
@@ -179,7 +179,7 @@ static void gaps_add(struct run *run, uint64_t nodes, enum object_group group)
 static uint64_t group_compare(struct run *run, enum object_group group, uint64_t nodes)
 {
 	struct sessions *sessions = &run->sessions;
-	_cleanup_free_ char *activity_before = NULL;
+	_cleanup_free_ char *activity_before = nullptr;
 	uint64_t open = nodes, seen = 0, decided = 0;
 	for (int looks = 0; open && looks < LOOKS; looks++) {
 		uint64_t steady, suspected = 0;
@@ -190,9 +190,9 @@ static uint64_t group_compare(struct run *run, enum object_group group, uint64_t
 		uint64_t answered = look(run, group, open, seen, &steady);
 		FOR_EACH_NODE (i, answered)
 			suspected |= run->mismatches[i].count ? NODE_BIT(i) : 0;
-		sessions_drop(sessions, suspected, UNCOMPARED_CHANGING, NULL);
+		sessions_drop(sessions, suspected, UNCOMPARED_CHANGING, nullptr);
 		steady = positions_await_contained(sessions, steady & suspected);
-		_cleanup_free_ char *activity = suspected ? activity_read(&sessions->reference, group) : NULL;
+		_cleanup_free_ char *activity = suspected ? activity_read(&sessions->reference, group) : nullptr;
 		uint64_t proved = activity && str_equal(activity, activity_before) ? positions_trusted(sessions, steady) : 0;
 		FOR_EACH_NODE (i, proved)
 			object_findings_add(&run->findings[i], &run->mismatches[i]);
@@ -242,7 +242,7 @@ static void definitions_compare(struct run *run, uint64_t nodes)
 		const struct object *listed = &run->openable.items[at];
 		uint64_t otherwise = 0;
 		if (!run->request->goes_on(run->request->data)) {
-			sessions_drop(&run->sessions, nodes, UNCOMPARED_TOO_SLOW, NULL);
+			sessions_drop(&run->sessions, nodes, UNCOMPARED_TOO_SLOW, nullptr);
 			gaps_add(run, nodes, GROUP_TABLES);
 			return;
 		}
@@ -261,7 +261,7 @@ static void groups_compare(struct run *run, uint64_t nodes)
 		if (group == GROUP_ACCOUNTS && (request->schema || request->name))
 			continue;
 		if (!request->goes_on(request->data)) {
-			sessions_drop(&run->sessions, nodes, UNCOMPARED_TOO_SLOW, NULL);
+			sessions_drop(&run->sessions, nodes, UNCOMPARED_TOO_SLOW, nullptr);
 			gaps_add(run, nodes, group);
 			continue;
 		}

@@ -24,9 +24,9 @@ struct note {
 /* Reads the file, "5 power". One that cannot be read stands for the worst. */
 static struct note amnesia_read(const struct context *ctx)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct note note = {0};
-	if (note_read(ctx, NOTE_AMNESIA, &text, NULL) == 0 && !text)
+	if (note_read(ctx, NOTE_AMNESIA, &text, nullptr) == 0 && !text)
 		return note;
 	const char *at = text;
 	if (!at || !parse_digits(&at, &note.epoch) || *at != ' ')
@@ -51,9 +51,9 @@ int amnesia_note(const struct context *ctx, enum amnesia cause, uint64_t epoch, 
 
 char *position_forgotten(const struct context *ctx, const struct gtid_set *held)
 {
-	_cleanup_free_ char *text = NULL;
-	if (note_read(ctx, NOTE_HAD, &text, NULL))
-		return NULL;
+	_cleanup_free_ char *text = nullptr;
+	if (note_read(ctx, NOTE_HAD, &text, nullptr))
+		return nullptr;
 	_cleanup_gtid_ struct gtid_set *had = gtid_set_parse(gtid_set_flavour(held), text ? text : "");
 	return gtid_set_missing(had, held);
 }
@@ -74,7 +74,7 @@ static struct disk_evidence evidence_collect(const struct context *ctx, const st
 	    .never_noted = note_exists(ctx, NOTE_HAD) == PRESENCE_NO,
 	    .relay_log_synced = clean || syncer_has_attested(ctx, checked),
 	    .synced_before_acknowledging = was_power_safe(ctx),
-	    .checked_since_boot = checked != NULL,
+	    .checked_since_boot = checked != nullptr,
 	};
 }
 
@@ -88,15 +88,15 @@ static void power_safety_note(const struct context *ctx, const struct server_fac
 	bool was_safe = note_exists(ctx, NOTE_NOT_POWER_SAFE) == PRESENCE_NO;
 	bool is_noted = note_exists(ctx, NOTE_POWER_SAFE) == PRESENCE_YES;
 	if (is_safe == TRI_YES && was_safe && !is_noted)
-		(void)store_write_durably(ctx, note_path(ctx, NOTE_POWER_SAFE), "", NULL);
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_POWER_SAFE), "", nullptr);
 	if (is_safe == TRI_YES || (is_safe == TRI_UNKNOWN && !is_new))
 		return;
 	if (is_noted) {
 		note_remove(ctx, NOTE_POWER_SAFE);
-		(void)file_sync(ctx->state_dir, NULL);
+		(void)file_sync(ctx->state_dir, nullptr);
 	}
 	if (was_safe)
-		(void)store_write_durably(ctx, note_path(ctx, NOTE_NOT_POWER_SAFE), "", NULL);
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_NOT_POWER_SAFE), "", nullptr);
 }
 
 /* Notes that the node lacks nothing, and so has no gap. From then on its position is kept. */
@@ -104,7 +104,7 @@ static void whole_note(const struct context *ctx, const struct gtid_set *held)
 {
 	_cleanup_free_ char *text = gtid_set_format(held);
 	if (text && note_exists(ctx, NOTE_HAD) == PRESENCE_NO)
-		(void)note_set(ctx, NOTE_HOLDING, text, NULL);
+		(void)note_set(ctx, NOTE_HOLDING, text, nullptr);
 }
 
 /* Syncs what a replica has got back. Its source asks for no acknowledgement of old commits, so nothing else has synced them yet, and a
@@ -125,7 +125,7 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 	_cleanup_free_ char *checked = note_get(ctx, NOTE_CHECKED), *process = context_process(ctx);
 	struct note note = amnesia_read(ctx);
 	_cleanup_gtid_ struct gtid_set *held = server_held(&facts->server);
-	bool is_new = !str_equal(checked, process), noted = held != NULL;
+	bool is_new = !str_equal(checked, process), noted = held != nullptr;
 	enum amnesia cause = AMNESIA_NONE;
 	if (is_new) {
 		const struct disk_evidence evidence = evidence_collect(ctx, held, clean, checked);
@@ -154,7 +154,7 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 		whole_note(ctx, held);
 	if (is_new && noted) {
 		syncer_prepare(ctx);
-		(void)note_set(ctx, NOTE_CHECKED, process, NULL);
+		(void)note_set(ctx, NOTE_CHECKED, process, nullptr);
 	}
 	if (!is_new || noted)
 		power_safety_note(ctx, &facts->server, is_new);
@@ -178,13 +178,13 @@ void power_safety_say(const struct context *ctx, const struct facts *facts)
 	if (server->state != SERVER_UP)
 		return;
 	bool acknowledges = server->has_source == TRI_YES && server->replica_on == TRI_YES && !gtid_set_empty(server->executed);
-	_cleanup_free_ char *text = NULL, *before = note_get(ctx, NOTE_POWER_SAFETY);
+	_cleanup_free_ char *text = nullptr, *before = note_get(ctx, NOTE_POWER_SAFETY);
 	if (ctx->config.power_safe && acknowledges && was_power_safe(ctx))
 		text = holder_absence(ctx);
 	else if (ctx->config.power_safe && acknowledges)
 		text = unsafety_text(ctx);
 	if (text && !str_equal(text, before))
-		(void)note_set(ctx, NOTE_POWER_SAFETY, text, NULL);
+		(void)note_set(ctx, NOTE_POWER_SAFETY, text, nullptr);
 	else if (!text && before)
 		note_remove(ctx, NOTE_POWER_SAFETY);
 }

@@ -66,7 +66,7 @@ static bool holder_gives_way(const struct context *ctx, const struct sql_rows *r
 static void lock_observe(struct context *ctx, struct server_facts *server)
 {
 	struct sql_rows rows = {0};
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ctx->last, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ctx->last, nullptr);
 	if (outcome == SQL_OK || outcome == SQL_REFUSED)
 		server->lock_known = tri_of(outcome == SQL_OK);
 	for (size_t i = 0; i < rows.rows && !server->lock; i++)
@@ -92,7 +92,7 @@ static bool is_busy(const struct sql_rows *rows, size_t row)
 enum sql_outcome session_kill(struct context *ctx, const char *id, struct error *err)
 {
 	_cleanup_free_ char *word = str_printf("(%s)", id);
-	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", id, NULL);
+	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", id, nullptr);
 	if (outcome == SQL_OK && !(ctx->cut_ids.text && strstr(ctx->cut_ids.text, word))) {
 		strbuf_addf(&ctx->cut_ids, "%s", word);
 		ctx->sessions_cut++;
@@ -118,7 +118,7 @@ int holders_cut(struct context *ctx, const char *reason, struct error *err)
 {
 	struct sql_rows rows = {0};
 	bool busy = false;
-	if (context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	log_warning("%s", reason);
 	for (size_t i = 0; i < rows.rows; i++)

@@ -51,13 +51,13 @@ static const struct {
 
 static struct seen seen_read(const char *path)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct fields fields = {0};
 	struct error ignored;
 	struct seen seen = {0};
 	if (file_read(path, 1024, &text, &ignored) || !text || !fields_parse(text, &fields))
 		return seen;
-	for (size_t i = 0; i < ARRAY_LENGTH(seen_fields); i++) {
+	for (size_t i = 0; i < countof(seen_fields); i++) {
 		const char *value = fields_get(&fields, seen_fields[i].key);
 		if (value)
 			(void)parse_u64(value, 0, UINT64_MAX / 2, (uint64_t *)(void *)((char *)&seen + seen_fields[i].offset));
@@ -70,7 +70,7 @@ static void seen_write(const struct context *ctx, const char *path, const struct
 {
 	struct error ignored;
 	struct strbuf out = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(seen_fields); i++)
+	for (size_t i = 0; i < countof(seen_fields); i++)
 		strbuf_addf(&out, "%s%s=%llu", i ? " " : "", seen_fields[i].key,
 			    (unsigned long long)*(const uint64_t *)(const void *)((const char *)seen + seen_fields[i].offset));
 	_cleanup_free_ char *text = strbuf_take(&out);
@@ -92,7 +92,7 @@ static uint64_t waiting(const struct sql_rows *rows, bool *ret_lock)
 static enum sql_outcome lockers(struct context *ctx, const struct grey_facts *grey, struct sql_rows *ret, struct error *err)
 {
 	_cleanup_free_ char *seconds = str_printf("%llu", (unsigned long long)grey->ms / 1000);
-	return context_query(ctx, ctx->sql, STATEMENT_LOCKERS, ret, err, "seconds", seconds, NULL);
+	return context_query(ctx, ctx->sql, STATEMENT_LOCKERS, ret, err, "seconds", seconds, nullptr);
 }
 
 /* It has worked since the last look, or would have, had there been a processor. What cannot be seen counts as that. */
@@ -163,7 +163,7 @@ static bool fails(struct context *ctx, const struct server_facts *server, uint64
 	/* Nobody has tried since. */
 	if (known && before == written)
 		return failed;
-	if (!heard && context_query(ctx, ctx->sql, STATEMENT_LOGGED, &rows, &ignored, NULL) == SQL_OK && rows.rows == 1)
+	if (!heard && context_query(ctx, ctx->sql, STATEMENT_LOGGED, &rows, &ignored, nullptr) == SQL_OK && rows.rows == 1)
 		(void)parse_u64(sql_value(&rows, 0, "Value"), 0, UINT64_MAX / 2, &sent);
 	sql_rows_clear(&rows);
 	failed = known && written > before && (heard || sent) && sent == sent_before;
@@ -211,7 +211,7 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 	/* While others wrote on, they have waited for something else: commits that are slowed, for one. */
 	grey->lock_ms = locked ? grey->still_ms + 1 : 0;
 	if (locked && grey->still_ms)
-		grey->holder = session_list_head(ctx, ctx->sql, grey->lock_ms / 1000, NULL);
+		grey->holder = session_list_head(ctx, ctx->sql, grey->lock_ms / 1000, nullptr);
 }
 
 /* The row that an applier waits for: such a wait ends by the server's own timeout. */
@@ -249,7 +249,7 @@ static void statement_observe(struct context *ctx, struct grey_facts *grey)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error ignored;
-	if (ctx->sql && context_query(ctx, ctx->sql, STATEMENT_APPLIED_NOW, &rows, &ignored, NULL) == SQL_OK)
+	if (ctx->sql && context_query(ctx, ctx->sql, STATEMENT_APPLIED_NOW, &rows, &ignored, nullptr) == SQL_OK)
 		grey->statement = statement_beginning(sql_value(&rows, 0, "found"));
 }
 
@@ -272,10 +272,10 @@ static size_t tangled(struct context *ctx, bool cut, struct error *err)
 {
 	struct sql_rows rows = {0};
 	if (dialect_statement(ctx->dialect, STATEMENT_TANGLED))
-		(void)context_query(ctx, ctx->sql, STATEMENT_TANGLED, &rows, err, NULL);
+		(void)context_query(ctx, ctx->sql, STATEMENT_TANGLED, &rows, err, nullptr);
 	size_t count = rows.rows;
 	for (size_t i = 0; cut && i < count; i++)
-		(void)context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", sql_value(&rows, i, "id"), NULL);
+		(void)context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", sql_value(&rows, i, "id"), nullptr);
 	sql_rows_clear(&rows);
 	return count;
 }
@@ -304,10 +304,10 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 		statement_observe(ctx, grey);
 	/* Read before the locks, because a backup may end right after they are listed. */
 	bool backup = note_age_ms(ctx, NOTE_READING) < LAPSE_MS, ours = false;
-	if (facts_disk_ill(facts) || context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ignored, NULL) != SQL_OK)
+	if (facts_disk_ill(facts) || context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ignored, nullptr) != SQL_OK)
 		return;
 	grey->tangled = tri_of(tangled(ctx, false, &ignored));
-	const char *awaited = rows.rows ? sql_value(&rows, 0, "awaited") : NULL;
+	const char *awaited = rows.rows ? sql_value(&rows, 0, "awaited") : nullptr;
 	if (awaited)
 		grey->holder = session_list_head(ctx, ctx->sql, grey->ms / 1000, &ours);
 	/* Without a client, the lock of a server that works is its own: InnoDB's purge holds one, too. */

@@ -74,7 +74,7 @@ static enum tri is_copy_due(const struct context *ctx, uint64_t failed)
 
 static void observe_copy(struct context *ctx, struct facts *facts)
 {
-	_cleanup_free_ char *text = NULL, *failures = NULL, *replaced = NULL;
+	_cleanup_free_ char *text = nullptr, *failures = nullptr, *replaced = nullptr;
 	struct error ignored;
 	bool unreadable = ctx->filling_marker && file_read(ctx->filling_marker, 64, &text, &ignored) != 0;
 	facts->filling = tri_of(unreadable || text);
@@ -102,7 +102,7 @@ static void observe_local(struct context *ctx, struct facts *facts)
 {
 	struct local_state local;
 	struct error ignored;
-	_cleanup_free_ char *round = NULL, *failed = NULL, *released = NULL, *told = NULL;
+	_cleanup_free_ char *round = nullptr, *failed = nullptr, *released = nullptr, *told = nullptr;
 	uint64_t age_ms, promised;
 	/* Before the file that it writes: a worker that is gone has written all that it will. */
 	facts->worker = ctx->detached ? TRI_NO : is_alive(ctx->worker_marker);
@@ -134,7 +134,7 @@ static void observe_local(struct context *ctx, struct facts *facts)
 	if (file_age_ms(ctx->refused_file, &age_ms) && age_ms < REFUSED_MS)
 		(void)file_read(ctx->refused_file, 512, &facts->switchover_refused, &ignored);
 	if (str_empty(facts->switchover_refused))
-		str_set(&facts->switchover_refused, NULL);
+		str_set(&facts->switchover_refused, nullptr);
 	/* The round knows of itself; only the promotion that follows reads the file, and consumes it. */
 	if (!ctx->reads_round)
 		facts->round_begun = tri_of(ctx->round_begun);
@@ -158,7 +158,7 @@ static void observe_action(const struct context *ctx, struct facts *facts)
 	facts->applier_tried = tri_of(file_age_ms(ctx->applier_file, &age_ms) && age_ms < TRIED_MS);
 	if (file_age_ms(ctx->killed_file, &age_ms)) {
 		facts->killed_ms = age_ms + 1;
-		(void)file_read(ctx->killed_file, 512, &facts->killed_for, NULL);
+		(void)file_read(ctx->killed_file, 512, &facts->killed_for, nullptr);
 	}
 	if (file_age_ms(ctx->disconnected_file, &age_ms))
 		facts->disconnected_ms = age_ms;

@@ -46,8 +46,8 @@ static enum tri tri_on(const char *value)
 struct gtid_set *executed_now(struct context *ctx, struct error *err)
 {
 	struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
-		return NULL;
+	if (context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &rows, err, nullptr) != SQL_OK)
+		return nullptr;
 	struct gtid_set *executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	sql_rows_clear(&rows);
 	return executed;
@@ -56,21 +56,21 @@ struct gtid_set *executed_now(struct context *ctx, struct error *err)
 /* Tells whether a dump may be being loaded. That happens without syncs of commits, and the server acknowledges nothing meanwhile. */
 static bool is_half_filled(const struct context *ctx)
 {
-	_cleanup_free_ char *text = ctx->filling_marker ? store_read(ctx->filling_marker, 64) : NULL;
+	_cleanup_free_ char *text = ctx->filling_marker ? store_read(ctx->filling_marker, 64) : nullptr;
 	return str_equal(text, FILLING_HALF);
 }
 
 /* The options are refused at start; these variables can be set on a running server, too. */
 static void observe_laws(struct context *ctx, const struct sql_rows *rows, bool is_loading, struct server_facts *server)
 {
-	str_set(&ctx->contradiction, NULL);
+	str_set(&ctx->contradiction, nullptr);
 	ctx->shut_out = false;
 	for (size_t i = 0; i < rows->columns; i++) {
 		const char *name = rows->names[i], *value = rows->values[i];
 		if (is_loading && str_equal(name, "innodb_flush_log_at_trx_commit"))
 			continue;
 		bool address = str_equal(name, "bind_address");
-		_cleanup_free_ char *found = !value    ? NULL
+		_cleanup_free_ char *found = !value    ? nullptr
 					     : address ? address_contradiction(&ctx->config, value)
 						       : option_contradiction(name, value);
 		/* What a replica passes over is as good as filtered. */
@@ -88,7 +88,7 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 {
 	struct sql_rows rows = {0};
 	const bool was_loading = is_half_filled(ctx);
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &rows, &ctx->last, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &rows, &ctx->last, nullptr);
 	const bool is_loading = was_loading || is_half_filled(ctx);
 	if (outcome != SQL_OK || rows.rows != 1) {
 		sql_rows_clear(&rows);
@@ -110,7 +110,7 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 	server->executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	server->purged = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "purged"));
 	server->domain = number_or(sql_value(&rows, 0, "domain"), 0);
-	server->copy_wanted = tri_of(sql_value(&rows, 0, "copy_wanted") != NULL);
+	server->copy_wanted = tri_of(sql_value(&rows, 0, "copy_wanted") != nullptr);
 	server->drill_wanted = sql_value(&rows, 0, "drill_wanted") ? TRI_YES : TRI_UNKNOWN;
 	server->pages_wanted = number_or(sql_value(&rows, 0, "pages_wanted"), 0);
 	observe_laws(ctx, &rows, is_loading, server);
@@ -131,7 +131,7 @@ static enum tri lossless(const struct sql_rows *rows)
 static void observe_semisync(struct context *ctx, struct server_facts *server, bool primary)
 {
 	struct sql_rows rows = {0};
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_SEMISYNC, &rows, &ctx->last, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_SEMISYNC, &rows, &ctx->last, nullptr);
 	if (outcome == SQL_REFUSED) /* 1193: the plugin is not loaded, so it is off */
 		server->source_on = server->replica_on = TRI_NO;
 	if (outcome == SQL_REFUSED && sql_errno(ctx->sql) == 1193)
@@ -147,7 +147,7 @@ static void observe_semisync(struct context *ctx, struct server_facts *server, b
 		server->waiting_known = TRI_YES;
 	if (server->source_on == TRI_NO && !primary)
 		return;
-	if (context_query(ctx, ctx->sql, STATEMENT_SEMISYNC_STATUS, &rows, &ctx->last, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_SEMISYNC_STATUS, &rows, &ctx->last, nullptr) != SQL_OK)
 		return;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *name = sql_value(&rows, i, "Variable_name"), *value = sql_value(&rows, i, "Value");
@@ -184,7 +184,7 @@ static void observe_dumps(struct context *ctx, struct facts *facts)
 		return;
 	}
 	uint64_t began_ms = clock_now_ms();
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_WATCH, &rows, &ctx->last, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_WATCH, &rows, &ctx->last, nullptr);
 	if (facts->local_role == ROLE_PRIMARY)
 		grey_observe(ctx, outcome, &rows, facts);
 	if (outcome != SQL_OK)
@@ -192,7 +192,7 @@ static void observe_dumps(struct context *ctx, struct facts *facts)
 	server->replicas_known = TRI_YES;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *acknowledges = sql_value(&rows, i, "acknowledges");
-		server->lasting += sql_value(&rows, i, "awaited") != NULL;
+		server->lasting += sql_value(&rows, i, "awaited") != nullptr;
 		if (sql_value(&rows, i, "awaited"))
 			continue;
 		if (str_equal(sql_value(&rows, i, "user"), ctx->credentials.replication.user))
@@ -242,7 +242,7 @@ enum sql_outcome server_glance(struct context *ctx, struct facts *facts)
 /* Of the server that runs: another one counts its sessions anew. */
 uint64_t sessions_left(const struct context *ctx, uint64_t ago_ms)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error ignored;
 	uint64_t age_ms, server_ms;
 	if (!file_age_ms(ctx->sessions_file, &age_ms) || age_ms < ago_ms || !file_age_ms(ctx->server_marker, &server_ms) ||
@@ -278,7 +278,7 @@ static uint64_t last_session(const struct sql_rows *rows)
 static void observe_sessions(struct context *ctx, struct server_facts *server)
 {
 	struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_SESSIONS, &rows, &ctx->last, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_SESSIONS, &rows, &ctx->last, nullptr) != SQL_OK)
 		return;
 	if (!ctx->last_session && server->writable == TRI_NO && server->agent_writable != TRI_YES)
 		ctx->last_session = last_session(&rows);
@@ -296,7 +296,7 @@ static enum tri account_exists(struct context *ctx, const struct account *accoun
 	struct sql_rows rows = {0};
 	if (!account->user)
 		return TRI_YES;
-	if (context_query(ctx, ctx->sql, STATEMENT_ACCOUNT_EXISTS, &rows, &ctx->last, "user", account->user, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_ACCOUNT_EXISTS, &rows, &ctx->last, "user", account->user, nullptr) != SQL_OK)
 		return TRI_UNKNOWN;
 	enum tri found = tri_of(rows.rows > 0);
 	sql_rows_clear(&rows);
@@ -317,7 +317,7 @@ static void observe_user_data(struct context *ctx, struct server_facts *server)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	_cleanup_(user_options_clear) struct user_options options = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_USER_DATA, &rows, &ctx->last, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_USER_DATA, &rows, &ctx->last, nullptr) != SQL_OK)
 		return;
 	server->user_data = TRI_NO;
 	/* Without the options, every directory counts as a schema. */
@@ -380,7 +380,7 @@ static void observe_data_epoch(struct context *ctx, struct facts *facts)
 {
 	struct server_facts *server = &facts->server;
 	struct sql_rows rows = {0};
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_DATA_EPOCH, &rows, &ctx->last, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_DATA_EPOCH, &rows, &ctx->last, nullptr);
 	/* Without the table, nobody has ever written a mark. */
 	if (outcome == SQL_OK || sql_table_is_missing(ctx->sql, outcome))
 		server->data_epoch_known = TRI_YES;
@@ -402,7 +402,7 @@ static void observe_plugin(struct context *ctx, struct server_facts *server)
 	if (directory)
 		server->unguarded = TRI_YES;
 	else
-		(void)store_write(ctx, ctx->guarded_file, "", NULL);
+		(void)store_write(ctx, ctx->guarded_file, "", nullptr);
 }
 
 #define DEAD_LINK_MS 3000

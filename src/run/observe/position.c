@@ -35,21 +35,21 @@ static char *heading(const struct context *ctx, const struct facts *facts)
 static struct gtid_set *note_parse(const struct context *ctx, const struct facts *facts, const char *noted, uint64_t *ret_unheard)
 {
 	_cleanup_free_ char *head = heading(ctx, facts);
-	const char *at = noted && str_starts(noted, head) ? noted + strlen(head) : NULL;
-	return at && parse_digits(&at, ret_unheard) && *at == '\n' ? gtid_set_parse(ctx->dialect->from.flavour, at + 1) : NULL;
+	const char *at = noted && str_starts(noted, head) ? noted + strlen(head) : nullptr;
+	return at && parse_digits(&at, ret_unheard) && *at == '\n' ? gtid_set_parse(ctx->dialect->from.flavour, at + 1) : nullptr;
 }
 
 char *position_noted(const struct context *ctx)
 {
 	const struct instance *in = &ctx->config.instance;
-	return in->clustered && in->interval_ms && !ctx->detached ? note_get(ctx, NOTE_POSITION) : NULL;
+	return in->clustered && in->interval_ms && !ctx->detached ? note_get(ctx, NOTE_POSITION) : nullptr;
 }
 
 /* One that cannot be asked may be there. */
 static bool loader_is_there(struct context *ctx)
 {
 	struct sql_rows rows = {0};
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_LOADERS, &rows, &ctx->last, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_LOADERS, &rows, &ctx->last, nullptr);
 	bool there = outcome != SQL_OK && outcome != SQL_REFUSED;
 	for (size_t i = 0; i < rows.rows; i++)
 		there = there || session_may_hold(ctx, &rows, i);
@@ -63,7 +63,7 @@ void position_compare(struct context *ctx, const char *noted, struct facts *fact
 	uint64_t unheard = 0;
 	if (facts->loading == TRI_YES && !loader_is_there(ctx))
 		note_remove(ctx, NOTE_LOADING);
-	_cleanup_gtid_ struct gtid_set *before = facts->worker == TRI_NO ? note_parse(ctx, facts, noted, &unheard) : NULL;
+	_cleanup_gtid_ struct gtid_set *before = facts->worker == TRI_NO ? note_parse(ctx, facts, noted, &unheard) : nullptr;
 	if (!before || !server->executed)
 		return;
 	/* A replica of MariaDB has its position elsewhere, too. */
@@ -97,7 +97,7 @@ void position_note(const struct context *ctx, const struct facts *facts)
 	_cleanup_free_ char *head = heading(ctx, facts), *set = gtid_set_format(facts->server.executed), *before = position_noted(ctx),
 			    *text = str_printf("%s%llu\n%s", head, (unsigned long long)facts->server.unheard, set);
 	if (!str_equal(text, before))
-		(void)note_set(ctx, NOTE_POSITION, text, NULL);
+		(void)note_set(ctx, NOTE_POSITION, text, nullptr);
 }
 
 struct gtid_set *position_before(const struct context *ctx, const struct facts *facts)
@@ -109,15 +109,15 @@ struct gtid_set *position_before(const struct context *ctx, const struct facts *
 
 void generation_observe(const struct context *ctx, struct facts *facts)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	/* As for the local file. Taken for 0 on a primary, it would have all replicas copied anew. */
-	if (note_read(ctx, NOTE_GENERATION, &text, NULL) || (text && !parse_u64(text, 0, UINT64_MAX / 2, &facts->generation)))
+	if (note_read(ctx, NOTE_GENERATION, &text, nullptr) || (text && !parse_u64(text, 0, UINT64_MAX / 2, &facts->generation)))
 		facts->local_role = ROLE_UNKNOWN;
-	if (note_read(ctx, NOTE_GAP, &facts->gap, NULL))
+	if (note_read(ctx, NOTE_GAP, &facts->gap, nullptr))
 		facts->local_role = ROLE_UNKNOWN;
 	if (facts->gap && facts->local_role != ROLE_PRIMARY)
 		facts->generation = GENERATION_SPOILT;
-	if (facts->generation == GENERATION_SPOILT && note_read(ctx, NOTE_MISMATCH, &facts->mismatch, NULL))
+	if (facts->generation == GENERATION_SPOILT && note_read(ctx, NOTE_MISMATCH, &facts->mismatch, nullptr))
 		facts->mismatch = str_dup("its epoch markers differ from the primary's");
 	if (!facts->generation || facts->local_role != ROLE_PRIMARY)
 		return;
@@ -180,7 +180,7 @@ static void drift_observe(const struct context *ctx, struct facts *facts)
 void drift_store(const struct context *ctx, uint64_t data, const char *evidence)
 {
 	_cleanup_free_ char *text = str_printf("%llu %.300s", (unsigned long long)data, evidence);
-	(void)store_write_durably(ctx, note_path(ctx, NOTE_DRIFT), text, NULL);
+	(void)store_write_durably(ctx, note_path(ctx, NOTE_DRIFT), text, nullptr);
 }
 
 void results_observe(const struct context *ctx, struct facts *facts)
@@ -195,7 +195,7 @@ void divergence_observe(const struct context *ctx, struct facts *facts)
 {
 	drift_observe(ctx, facts);
 	_cleanup_free_ char *text = note_get(ctx, NOTE_DIVERGED_UNTIL_BOOT);
-	bool is_readable = text || note_read(ctx, NOTE_DIVERGED, &text, NULL) == 0;
+	bool is_readable = text || note_read(ctx, NOTE_DIVERGED, &text, nullptr) == 0;
 	/* A note that cannot be read counts, and the next comparison replaces or removes it. */
 	facts->divergence_noted = tri_of(text || !is_readable);
 	if (text)
@@ -214,10 +214,10 @@ static void divergence_note_write(const struct context *ctx, const struct facts 
 	unsigned long long row_until = differing_row_until(facts);
 	_cleanup_free_ char *text = str_printf("differing_row_until=%llu outdated=%s\n%s", row_until,
 					       standing->data == DATA_OUTDATED ? "yes" : "no", standing->evidence);
-	if (store_write_durably(ctx, note_path(ctx, NOTE_DIVERGED), text, NULL) == 0)
+	if (store_write_durably(ctx, note_path(ctx, NOTE_DIVERGED), text, nullptr) == 0)
 		note_remove(ctx, NOTE_DIVERGED_UNTIL_BOOT);
 	else
-		(void)note_set(ctx, NOTE_DIVERGED_UNTIL_BOOT, text, NULL);
+		(void)note_set(ctx, NOTE_DIVERGED_UNTIL_BOOT, text, nullptr);
 }
 
 void divergence_keep(struct context *ctx, const struct facts *facts)

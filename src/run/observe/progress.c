@@ -28,7 +28,7 @@ enum {
 static char *recent_read(const char *path, uint64_t limit_ms)
 {
 	uint64_t age_ms;
-	return file_age_ms(path, &age_ms) && age_ms < limit_ms ? store_read(path, GTID_TEXT_MAX + 256) : NULL;
+	return file_age_ms(path, &age_ms) && age_ms < limit_ms ? store_read(path, GTID_TEXT_MAX + 256) : nullptr;
 }
 
 /* Parses the numbers at the beginning of a note. Returns the rest, or NULL. */
@@ -36,7 +36,7 @@ static const char *numbers_parse(const char *text, uint64_t *numbers, size_t cou
 {
 	for (size_t i = 0; text && i < count; i++)
 		if (!parse_digits(&text, &numbers[i]) || *text++ != ' ')
-			return NULL;
+			return nullptr;
 	return text;
 }
 
@@ -47,7 +47,7 @@ static void numbers_write(const struct context *ctx, const char *path, const uin
 		strbuf_addf(&out, "%llu ", (unsigned long long)numbers[i]);
 	strbuf_add(&out, rest);
 	_cleanup_free_ char *text = strbuf_take(&out);
-	(void)store_write(ctx, path, text, NULL);
+	(void)store_write(ctx, path, text, nullptr);
 }
 
 /* The numbers of writes_file: the last look with pending writes; the server's commits and work until then; when writes last got on. */
@@ -96,7 +96,7 @@ static struct verdict writes_observe(struct context *ctx, const struct facts *fa
 	uint64_t ms = writes_note(ctx, facts, &pending);
 	if (ms < STALL_MS)
 		return (struct verdict){0};
-	_cleanup_free_ char *head = pending.locked ? session_list_head(ctx, ctx->sql, ms / 1000, NULL) : NULL;
+	_cleanup_free_ char *head = pending.locked ? session_list_head(ctx, ctx->sql, ms / 1000, nullptr) : nullptr;
 	return decide_stalled_writes(facts, &pending, ms, head);
 }
 
@@ -107,7 +107,7 @@ static struct verdict primary_progress(struct context *ctx, const struct facts *
 	if (stall.step == STEP_DONE && facts->grey.still_ms >= STALL_MS)
 		return stall;
 	stall = facts->server.writable == TRI_YES && !facts_disk_ill(facts) ? writes_observe(ctx, facts) : (struct verdict){0};
-	_cleanup_free_ char *unreached = stall.step == STEP_NONE ? recent_read(note_path(ctx, NOTE_UNREACHED), PROBE_MS) : NULL;
+	_cleanup_free_ char *unreached = stall.step == STEP_NONE ? recent_read(note_path(ctx, NOTE_UNREACHED), PROBE_MS) : nullptr;
 	return unreached ? verdict_because(REASON_CONNECTIONS_FAIL, OCF_DEGRADED_PROMOTED, "%s", unreached) : stall;
 }
 
@@ -126,7 +126,7 @@ enum {
 static struct gtid_set *position_due(const struct context *ctx, const struct facts *facts, const struct gtid_set *held)
 {
 	bool direct = !facts->source || str_equal(facts->source, SOURCE_PRIMARY);
-	_cleanup_free_ char *text = direct ? recent_read(note_path(ctx, NOTE_PROBED), PROBE_MS) : NULL;
+	_cleanup_free_ char *text = direct ? recent_read(note_path(ctx, NOTE_PROBED), PROBE_MS) : nullptr;
 	struct gtid_set *due = gtid_set_parse(facts->server.flavour, text);
 	if (due && gtid_set_add(due, held))
 		return due;
@@ -139,7 +139,7 @@ static struct verdict replica_progress(const struct context *ctx, const struct f
 	const struct server_facts *server = &facts->server;
 	_cleanup_free_ char *text = recent_read(note_path(ctx, NOTE_DISTANCE), LAPSE_MS);
 	uint64_t seen[DISTANCE_NUMBERS] = {0}, now_ms = clock_now_ms();
-	_cleanup_gtid_ struct gtid_set *held = server_held(server), *due = held ? position_due(ctx, facts, held) : NULL,
+	_cleanup_gtid_ struct gtid_set *held = server_held(server), *due = held ? position_due(ctx, facts, held) : nullptr,
 				       *target = gtid_set_parse(server->flavour, numbers_parse(text, seen, DISTANCE_NUMBERS));
 	bool kept = gtid_set_contains(due, target) && gtid_set_missing_count(target, server->executed) && seen[SHRUNK_MS] <= now_ms;
 	uint64_t missing = gtid_set_missing_count(kept ? target : due, server->executed);

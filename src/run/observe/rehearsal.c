@@ -43,10 +43,10 @@ static int directory_rehearse(const char *directory, struct error *err)
 /* Checks the room for a new binary log, the agent's notes and promise, Corosync's next membership, and Pacemaker's messages. */
 static int disks_rehearse(struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *binlogs = ctx->witness ? NULL : binlogs_directory(ctx);
-	const char *const directories[] = {ctx->witness ? NULL : ctx->config.datadir, binlogs, ctx->run_dir, "/var/lib/corosync",
+	_cleanup_free_ char *binlogs = ctx->witness ? nullptr : binlogs_directory(ctx);
+	const char *const directories[] = {ctx->witness ? nullptr : ctx->config.datadir, binlogs, ctx->run_dir, "/var/lib/corosync",
 					   "/dev/shm"};
-	for (size_t i = 0; i < ARRAY_LENGTH(directories); i++)
+	for (size_t i = 0; i < countof(directories); i++)
 		if (directory_rehearse(directories[i], err))
 			return -1;
 	return local_rehearse(ctx, err);
@@ -66,7 +66,7 @@ static int logins_rehearse(struct context *ctx, const struct facts *facts, struc
 {
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
-		struct sql *sql = NULL;
+		struct sql *sql = nullptr;
 		if (peer->role != ROLE_REPLICA || peer->data != TRI_YES || peer->ill == TRI_YES)
 			continue;
 		enum sql_outcome outcome = context_connect_peer(ctx, peer, clock_now_ms() + ANSWER_MS, &sql, err);
@@ -119,7 +119,7 @@ static int rehearsal_main(void *data)
 		rc = failover_rehearse(ctx, &err);
 	}
 	_cleanup_free_ char *result = rc ? str_printf("a failover would fail: %.400s", err.sentence) : str_dup("");
-	return note_set(ctx, NOTE_REHEARSAL, result, NULL) ? 1 : 0;
+	return note_set(ctx, NOTE_REHEARSAL, result, nullptr) ? 1 : 0;
 }
 
 char *rehearsal_tend(struct context *ctx, const struct facts *facts)
@@ -128,7 +128,7 @@ char *rehearsal_tend(struct context *ctx, const struct facts *facts)
 	bool votes = ctx->witness ? facts->promised > 0 : facts->local_role == ROLE_REPLICA && !facts->source && facts_receives(facts);
 	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || !votes) {
 		note_remove(ctx, NOTE_REHEARSAL);
-		return NULL;
+		return nullptr;
 	}
 	_cleanup_free_ char *last = note_get(ctx, NOTE_REHEARSAL);
 	bool due = note_age_ms(ctx, NOTE_REHEARSAL) >= (str_empty(last) ? EVERY_MS : FAILING_MS);
@@ -137,5 +137,5 @@ char *rehearsal_tend(struct context *ctx, const struct facts *facts)
 			return str_printf("a failover would fail: %.400s", err.sentence);
 		(void)worker_start(ctx, WORKER_REHEARSAL, "", rehearsal_main, ctx);
 	}
-	return str_empty(last) ? NULL : str_dup(last);
+	return str_empty(last) ? nullptr : str_dup(last);
 }

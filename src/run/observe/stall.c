@@ -32,8 +32,8 @@ static bool stall_read(const struct context *ctx, struct stall *ret)
 	uint64_t *const numbers[] = {&ret->acknowledged, &ret->since_ms, &ret->first, &ret->sent, &ret->moved_ms};
 	_cleanup_free_ char *text = note_get(ctx, NOTE_WAITING);
 	const char *at = text;
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
-		if (!at || !parse_digits(&at, numbers[i]) || *at++ != (i + 1 < ARRAY_LENGTH(numbers) ? ' ' : '\n'))
+	for (size_t i = 0; i < countof(numbers); i++)
+		if (!at || !parse_digits(&at, numbers[i]) || *at++ != (i + 1 < countof(numbers) ? ' ' : '\n'))
 			return false;
 	return ret->since_ms <= clock_now_ms();
 }
@@ -53,10 +53,10 @@ static uint64_t received(struct context *ctx)
 	struct sql_rows rows = {0};
 	struct error ignored;
 	uint64_t bytes = 0, port;
-	(void)context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ignored, NULL);
+	(void)context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ignored, nullptr);
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *command = sql_value(&rows, i, "Command"), *host = sql_value(&rows, i, "Host");
-		const char *colon = host ? strrchr(host, ':') : NULL;
+		const char *colon = host ? strrchr(host, ':') : nullptr;
 		if (command && str_starts(command, "Binlog Dump") && colon && parse_u64(colon + 1, 1, UINT16_MAX, &port))
 			bytes += proc_sent(&ctx->server, (unsigned int)port);
 	}

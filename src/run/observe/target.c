@@ -33,7 +33,7 @@ static void target_write(const struct context *ctx, const char *process, const s
 {
 	_cleanup_free_ char *wanted = gtid_set_format(position), *own = gtid_set_format(held),
 			    *text = str_printf("%s\n%llu\n%s\n%s", process, (unsigned long long)clock_now_ms(), wanted, own);
-	(void)note_set(ctx, NOTE_TARGET, text, NULL);
+	(void)note_set(ctx, NOTE_TARGET, text, nullptr);
 }
 
 bool target_observe(const struct context *ctx, struct facts *facts)

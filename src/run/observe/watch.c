@@ -48,7 +48,7 @@ bool watch_recall(const struct context *ctx, struct facts *facts)
 static bool has_many_connections(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(ctx, ctx->sql, STATEMENT_CACHE_STATUS, &rows, &(struct error){0}, "name", "Threads_connected", NULL);
+	(void)context_query(ctx, ctx->sql, STATEMENT_CACHE_STATUS, &rows, &(struct error){0}, "name", "Threads_connected", nullptr);
 	return number_or(sql_value(&rows, 0, "Value"), 0) >= CONNECTIONS_MIN;
 }
 
@@ -56,10 +56,10 @@ void watch_remember(struct context *ctx, const struct facts *facts, uint64_t too
 {
 	if (took_ms < TOOK_MIN_MS || facts->server.lasting || facts->server.foreign || !is_calm(ctx, facts))
 		return;
-	_cleanup_free_ char *before = note_age_ms(ctx, NOTE_WATCHED) < RECOUNT_MS ? note_get(ctx, NOTE_WATCHED) : NULL;
+	_cleanup_free_ char *before = note_age_ms(ctx, NOTE_WATCHED) < RECOUNT_MS ? note_get(ctx, NOTE_WATCHED) : nullptr;
 	if (str_equal(before, ""))
 		return;
 	bool many = (before && took_ms >= TOOK_LONG_MS) || has_many_connections(ctx);
 	_cleanup_free_ char *heading = heading_make(facts), *text = str_printf("%s%llu", heading, (unsigned long long)facts->server.ours);
-	(void)note_set(ctx, NOTE_WATCHED, many ? text : "", NULL);
+	(void)note_set(ctx, NOTE_WATCHED, many ? text : "", nullptr);
 }

@@ -26,7 +26,7 @@ bool system_files_have(const char *system_files, const char *name)
 /* A file .isl names a tablespace that is elsewhere. */
 static bool is_tablespace(const struct data_files *walk, const char *name)
 {
-	static const char *const patterns[] = {"*.ibd", "*.isl", "*.ibu", "undo[0-9][0-9][0-9]", "undo_[0-9][0-9][0-9]", NULL};
+	static const char *const patterns[] = {"*.ibd", "*.isl", "*.ibu", "undo[0-9][0-9][0-9]", "undo_[0-9][0-9][0-9]", nullptr};
 	return matches(name, patterns) || system_files_have(walk->system_files, name);
 }
 
@@ -73,7 +73,7 @@ static bool batch_fill(const struct data_files *walk, struct data_batch *batch, 
 		return !is_top && (errno == ENOENT || errno == ENOTDIR);
 	int fd = openat(resolved, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	close(resolved);
-	DIR *directory = fd < 0 ? NULL : fdopendir(fd);
+	DIR *directory = fd < 0 ? nullptr : fdopendir(fd);
 	if (!directory) {
 		close(fd);
 		return false;
@@ -106,7 +106,7 @@ static enum advance batch_advance(const struct data_files *walk, struct data_bat
 void data_files_begin(struct data_files *walk, const char *datadir, const char *after)
 {
 	const char *slash = strchr(after, '/');
-	*walk = (struct data_files){.datadir = datadir, .is_in_schema = slash != NULL};
+	*walk = (struct data_files){.datadir = datadir, .is_in_schema = slash != nullptr};
 	snprintf(walk->top.last, sizeof(walk->top.last), "%.*s", (int)strcspn(after, "/"), after);
 	snprintf(walk->schema.last, sizeof(walk->schema.last), "%s", slash ? slash + 1 : "");
 }
@@ -118,7 +118,7 @@ static const char *schema_next(struct data_files *walk)
 	enum advance advance = batch_advance(walk, &walk->schema, path, false);
 	walk->is_in_schema = advance == ADVANCE_DONE;
 	if (!walk->is_in_schema)
-		return advance == ADVANCE_UNREADABLE ? walk->top.last : NULL;
+		return advance == ADVANCE_UNREADABLE ? walk->top.last : nullptr;
 	snprintf(walk->file, sizeof(walk->file), "%s/%s", walk->top.last, walk->schema.last);
 	return walk->file;
 }
@@ -126,11 +126,11 @@ static const char *schema_next(struct data_files *walk)
 const char *data_files_next(struct data_files *walk)
 {
 	for (;;) {
-		const char *file = walk->is_in_schema ? schema_next(walk) : NULL;
+		const char *file = walk->is_in_schema ? schema_next(walk) : nullptr;
 		if (file)
 			return file;
 		if (batch_advance(walk, &walk->top, walk->datadir, true) != ADVANCE_DONE)
-			return NULL;
+			return nullptr;
 		if (is_tablespace(walk, walk->top.last))
 			return walk->top.last;
 		batch_empty(&walk->schema);

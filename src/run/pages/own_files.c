@@ -23,7 +23,7 @@ void system_files_learn(struct context *ctx)
 		if (*entry)
 			strbuf_addf(&names, "%s%s", names.length ? "/" : "", basename(strsep(&entry, ":")));
 	if (names.length && !str_equal(names.text, before))
-		(void)note_set(ctx, NOTE_SYSTEM_FILES, names.text, NULL);
+		(void)note_set(ctx, NOTE_SYSTEM_FILES, names.text, nullptr);
 }
 
 char *system_files_load(const struct context *ctx)
@@ -52,8 +52,9 @@ enum tri file_is_the_servers(struct context *ctx, const char *file)
 		return TRI_YES;
 	uint64_t answer_ms = ctx->answer_ms;
 	ctx->answer_ms = LIST_MS;
-	bool has_answered = context_connect(ctx, clock_now_ms() + CONNECT_MS, &ctx->last) == SQL_OK &&
-			    context_query(ctx, ctx->sql, STATEMENT_TABLESPACES, &rows, &ctx->last, "name", basename(file), NULL) == SQL_OK;
+	bool has_answered =
+	    context_connect(ctx, clock_now_ms() + CONNECT_MS, &ctx->last) == SQL_OK &&
+	    context_query(ctx, ctx->sql, STATEMENT_TABLESPACES, &rows, &ctx->last, "name", basename(file), nullptr) == SQL_OK;
 	ctx->answer_ms = answer_ms;
 	context_disconnect(ctx);
 	if (!has_answered)

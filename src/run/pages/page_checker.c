@@ -79,7 +79,7 @@ static bool awaits_rewrite(const struct page *page, void *data)
 	if (!dialect_statement(ctx->dialect, STATEMENT_CHECKPOINT))
 		return false;
 	if (context_connect(ctx, clock_now_ms() + QUERY_MS, &ctx->last) == SQL_OK)
-		(void)context_query(ctx, ctx->sql, STATEMENT_CHECKPOINT, &rows, &ctx->last, NULL);
+		(void)context_query(ctx, ctx->sql, STATEMENT_CHECKPOINT, &rows, &ctx->last, nullptr);
 	context_disconnect(ctx);
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *name = sql_value(&rows, i, "Variable_name"), *value = sql_value(&rows, i, "Value");
@@ -126,7 +126,7 @@ static void answer_save(const struct checker *checker, bool has_ended)
 					   .percent = page_pass_percent(&checker->pass),
 					   .skipped = checker->pass.skipped};
 	_cleanup_free_ char *text = page_status_format(&answer);
-	(void)note_set(checker->ctx, NOTE_PAGES_ANSWER, text, NULL);
+	(void)note_set(checker->ctx, NOTE_PAGES_ANSWER, text, nullptr);
 }
 
 /* Sets the attribute even if it has not changed, because the cluster may have forgotten it during a long check. */

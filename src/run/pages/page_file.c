@@ -60,13 +60,13 @@ static char *earlier_file_find(const struct page_file *file, uint64_t offset, ui
 		uint64_t bytes;
 		if (!file_size(path, &bytes)) {
 			*ret_begin = UINT64_MAX;
-			return NULL;
+			return nullptr;
 		}
 		if (offset < *ret_begin + bytes)
 			return str_dup(path);
 		*ret_begin += bytes;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Reads from the tablespace, which may be in an earlier file at that offset. */
@@ -96,7 +96,7 @@ static enum page_skip page_size_read(struct page_file *file)
 	static const size_t lengths[] = {USUAL_PAGE_BYTES, HEAD_BYTES};
 	enum page_skip why = PAGE_SKIP_NONE;
 	/* A small file is read whole, and only once. */
-	for (size_t i = file->bytes <= HEAD_BYTES ? 1 : 0; i < ARRAY_LENGTH(lengths) && !file->page_size; i++) {
+	for (size_t i = file->bytes <= HEAD_BYTES ? 1 : 0; i < countof(lengths) && !file->page_size; i++) {
 		ssize_t got = space_read(file, buffer, lengths[i], 0);
 		if (got < 0)
 			return PAGE_SKIP_UNREADABLE;

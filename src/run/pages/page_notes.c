@@ -71,7 +71,7 @@ uint64_t page_pass_percent(const struct page_pass *pass)
 bool damage_load(const struct context *ctx, struct page_place *ret)
 {
 	static const enum note_id notes[] = {NOTE_PAGE_DAMAGE, NOTE_PAGE_DAMAGE_UNTIL_BOOT};
-	for (size_t i = 0; i < ARRAY_LENGTH(notes); i++) {
+	for (size_t i = 0; i < countof(notes); i++) {
 		_cleanup_free_ char *text = note_get(ctx, notes[i]);
 		uint64_t data;
 		if (place_parse(text, &data, ret) && data == pages_data(ctx))
@@ -85,8 +85,8 @@ void damage_save(const struct context *ctx, uint64_t data, const struct page_pla
 	_cleanup_free_ char *what = damage_text(place->file, place->page);
 	log_error("damaged: %s", what);
 	_cleanup_free_ char *text = str_printf("%llu %llu %s", (unsigned long long)data, (unsigned long long)place->page, place->file);
-	if (store_write_durably(ctx, note_path(ctx, NOTE_PAGE_DAMAGE), text, NULL))
-		(void)note_set(ctx, NOTE_PAGE_DAMAGE_UNTIL_BOOT, text, NULL);
+	if (store_write_durably(ctx, note_path(ctx, NOTE_PAGE_DAMAGE), text, nullptr))
+		(void)note_set(ctx, NOTE_PAGE_DAMAGE_UNTIL_BOOT, text, nullptr);
 }
 
 void damage_forget(const struct context *ctx)
@@ -106,7 +106,7 @@ static char *differing_read(const struct context *ctx)
 	for (size_t i = 0; i < results.node_count; i++)
 		if (results_differs(&results, results.nodes[i].name))
 			strbuf_addf(&names, "%s%s", names.length ? " " : "", results.nodes[i].name);
-	return names.length ? strbuf_take(&names) : NULL;
+	return names.length ? strbuf_take(&names) : nullptr;
 }
 
 void pages_observe(const struct context *ctx, struct facts *facts)

@@ -30,7 +30,7 @@ static char *table_lock(const char *name)
 static int lock_take(struct context *ctx, struct page_request *request, const char *name, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(ctx, request->sql, STATEMENT_LOCK_TAKE, &rows, err, "name", name, NULL) != SQL_OK)
+	if (context_query(ctx, request->sql, STATEMENT_LOCK_TAKE, &rows, err, "name", name, nullptr) != SQL_OK)
 		return -1;
 	if (!rows.rows || !str_equal(sql_value(&rows, 0, "taken"), "1"))
 		return error_set(err, OCF_ERR_GENERIC, "another `systole compare` is having its pages checked");
@@ -54,7 +54,7 @@ static int node_connect(struct context *ctx, const struct peer_facts *node, stru
 	if (!str_equal(node->name, ctx->config.instance.node) || context_connect(ctx, clock_now_ms() + CONNECT_MS, err) != SQL_OK)
 		return -1;
 	*ret = ctx->sql;
-	ctx->sql = NULL;
+	ctx->sql = nullptr;
 	return 0;
 }
 
@@ -62,7 +62,7 @@ int page_request_begin(struct context *ctx, const struct peer_facts *node, const
 {
 	struct page_request request = {0};
 	/* The request itself comes last, so that a monitor never sees it without its limit. */
-	if (node_connect(ctx, node, &request.sql, err) || context_run(ctx, request.sql, STATEMENT_PAGES_SESSION, err, NULL) != SQL_OK ||
+	if (node_connect(ctx, node, &request.sql, err) || context_run(ctx, request.sql, STATEMENT_PAGES_SESSION, err, nullptr) != SQL_OK ||
 	    limit_take(ctx, &request, table, err) || lock_take(ctx, &request, PAGES_LOCK, err)) {
 		page_request_end(&request);
 		return -1;
@@ -82,7 +82,7 @@ static enum tri request_holds(struct context *ctx, const char *name)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (context_connect(ctx, clock_now_ms() + CONNECT_MS, &ctx->last) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_PAGES_ASKED, &rows, &ctx->last, "name", name, NULL) != SQL_OK || !rows.rows)
+	    context_query(ctx, ctx->sql, STATEMENT_PAGES_ASKED, &rows, &ctx->last, "name", name, nullptr) != SQL_OK || !rows.rows)
 		return TRI_UNKNOWN;
 	return tri_of(str_equal(sql_value(&rows, 0, "asked"), "1"));
 }

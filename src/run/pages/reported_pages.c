@@ -27,7 +27,7 @@ static char *log_read(const char *path, uint64_t from, uint64_t to)
 	size_t before = from < LINE_BYTES ? (size_t)from : LINE_BYTES, size = (size_t)(to - from) + before;
 	int fd = path_open(path, O_RDONLY | O_NONBLOCK, 0);
 	if (fd < 0)
-		return NULL;
+		return nullptr;
 	char *text = mem_alloc(size + 1);
 	ssize_t got = pread(fd, text, size, (off_t)(from - before));
 	close(fd);
@@ -66,7 +66,7 @@ bool reported_pages_collect(const struct context *ctx)
 	_cleanup_free_ char *before = note_get(ctx, NOTE_LOG_SEARCHED);
 	_cleanup_strbuf_ struct strbuf searched = {0};
 	bool has_grown = false;
-	for (size_t i = 0; ctx->config.log && i < ARRAY_LENGTH(suffixes); i++) {
+	for (size_t i = 0; ctx->config.log && i < countof(suffixes); i++) {
 		_cleanup_free_ char *path = str_printf("%s%s", ctx->config.log, suffixes[i]);
 		struct stat log;
 		if (stat(path, &log) < 0 || !S_ISREG(log.st_mode))
@@ -80,8 +80,8 @@ bool reported_pages_collect(const struct context *ctx)
 		has_grown = true;
 	}
 	_cleanup_free_ char *lines = page_reports_format(&reports);
-	if (has_grown && (!reports.count || note_set(ctx, NOTE_PAGES_REPORTED, lines, NULL) == 0))
-		(void)note_set(ctx, NOTE_LOG_SEARCHED, searched.text, NULL);
+	if (has_grown && (!reports.count || note_set(ctx, NOTE_PAGES_REPORTED, lines, nullptr) == 0))
+		(void)note_set(ctx, NOTE_LOG_SEARCHED, searched.text, nullptr);
 	return reports.count > 0;
 }
 
@@ -115,9 +115,8 @@ void reported_pages_check(struct context *ctx, uint64_t data)
 }
 
 /* Until a crash recovery has ended, any page with ends of different writes may be one that the server repairs. */
-static bool is_torn(const struct page *page, void *data)
+static bool is_torn(const struct page *page, void *)
 {
-	(void)data;
 	return page_awaits_rewrite(page, 0, UINT64_MAX);
 }
 

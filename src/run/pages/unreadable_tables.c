@@ -47,8 +47,9 @@ bool unreadable_collect(const struct context *ctx, bool asks_cluster)
 		(void)attribute_query(ctx->config.instance.resource, ATTRIBUTE_UNREADABLE, attributes_deadline_ms(ctx), &values);
 	for (size_t i = 0; i < values.count; i++) {
 		_cleanup_(fields_clear) struct fields fields = {0};
-		const char *report = fields_parse(values.items[i].value, &fields) ? fields_get(&fields, ctx->config.instance.node) : NULL;
-		if (report_time(report) > report_time(newest) && note_set(ctx, NOTE_TABLE_REPORTED, report, NULL) == 0)
+		const char *report =
+		    fields_parse(values.items[i].value, &fields) ? fields_get(&fields, ctx->config.instance.node) : nullptr;
+		if (report_time(report) > report_time(newest) && note_set(ctx, NOTE_TABLE_REPORTED, report, nullptr) == 0)
 			str_set(&newest, report);
 	}
 	return newest && strchr(newest, ':');
@@ -63,7 +64,7 @@ void unreadable_check(struct context *ctx, uint64_t data)
 	if (!place)
 		return;
 	/* First, so that a read which crashes the server is not made again. */
-	if (note_set(ctx, NOTE_TABLE_REPORTED, time, NULL) || !compare_place_parse(place, &table) || !table.table)
+	if (note_set(ctx, NOTE_TABLE_REPORTED, time, nullptr) || !compare_place_parse(place, &table) || !table.table)
 		return;
 	struct page_place damage = {.page = WHOLE_TABLE};
 	_cleanup_free_ char *schema = name_quoted(table.schema), *name = name_quoted(table.table);
@@ -88,12 +89,12 @@ enum tri table_is_unreadable(struct context *ctx, const char *quoted)
 	_cleanup_(sql_rows_clear) struct sql_rows opened = {0}, summed = {0};
 	_cleanup_free_ char *address = str_dup(config_address(&ctx->config));
 	const struct peer_facts self = {.address = address, .port = ctx->config.port};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	/* The administration account may not read users' tables. */
 	if (context_connect_peer(ctx, &self, clock_now_ms() + CONNECT_MS, &sql, &ctx->last) != SQL_OK)
 		return TRI_UNKNOWN;
 	/* In a transaction the table cannot be dropped between the two statements, so a checksum of NULL means a failed read. */
-	_cleanup_free_ char *begin = compare_query(&ctx->dialect->from, QUERY_BEGIN, NULL, 0);
+	_cleanup_free_ char *begin = compare_query(&ctx->dialect->from, QUERY_BEGIN, nullptr, 0);
 	enum tri is_broken = TRI_UNKNOWN;
 	if (sql_run(sql, begin, clock_now_ms() + CONNECT_MS, &ctx->last) == SQL_OK)
 		is_broken = is_refused_as_broken(ctx, sql, QUERY_HOLD, quoted, &opened);

@@ -259,7 +259,7 @@ static bool is_harmless(struct context *ctx, const struct errant *errant, const 
 	struct search search = {.held = errant->held,
 				.from = errant->from,
 				.position = position,
-				.only = position ? NULL : missing,
+				.only = position ? nullptr : missing,
 				.found = found,
 				.harmless = true};
 	size_t ignored;
@@ -282,7 +282,7 @@ static char *position_shared(struct context *ctx, const struct errant *errant, c
 	char **paths = binlogs_listed(ctx, FILES_MAX, false, err);
 	bool known = paths && binlogs_choose(paths, &search, &ignored, err) == 0 && search.whole && gtid_set_contains(errant->held, shared);
 	argv_free(paths);
-	return known ? gtid_set_position(shared) : NULL;
+	return known ? gtid_set_position(shared) : nullptr;
 }
 
 /* Where this server stands without what only it has. MariaDB: what it has from its source. "": not known. */
@@ -294,9 +294,9 @@ static char *position_without(struct context *ctx, const struct errant *errant, 
 					       *missing = gtid_set_parse(GTID_FLAVOUR_MYSQL, errant->missing);
 		return gtid_set_missing(executed, missing);
 	}
-	if (context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, NULL) != SQL_OK)
-		return NULL;
-	const char *applied = rows.rows ? sql_value(&rows, 0, "position") : NULL;
+	if (context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, nullptr) != SQL_OK)
+		return nullptr;
+	const char *applied = rows.rows ? sql_value(&rows, 0, "position") : nullptr;
 	char *position = replicates ? str_dup(applied) : position_shared(ctx, errant, applied, err);
 	sql_rows_clear(&rows);
 	return position;
@@ -311,8 +311,8 @@ static int binlog_restart(struct context *ctx, const struct errant *errant, bool
 	if (str_empty(position))
 		return error_set(err, OCF_ERR_GENERIC, "its position without %.200s is not known", errant->missing);
 	if (replacement_count(ctx, err) || file_write_durably(info, text, 0600, err) ||
-	    store_write_durably(ctx, ctx->filling_marker, FILLING_PLACED, err) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL) ||
-	    context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, NULL) || dir_sync_all(ctx->config.datadir, err))
+	    store_write_durably(ctx, ctx->filling_marker, FILLING_PLACED, err) || context_do(ctx, STATEMENT_RESET_BINLOG, err, nullptr) ||
+	    context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, nullptr) || dir_sync_all(ctx->config.datadir, err))
 		return -1;
 	return file_remove(ctx->filling_marker, err) || dir_sync_all(ctx->config.datadir, err) || file_remove(info, err) ? -1 : 0;
 }
@@ -320,7 +320,7 @@ static int binlog_restart(struct context *ctx, const struct errant *errant, bool
 static bool may_forget(struct context *ctx, const struct errant *errant, bool replicates, struct error *err)
 {
 	bool mariadb = gtid_set_flavour(errant->held) == GTID_FLAVOUR_MARIADB;
-	_cleanup_free_ char *position = mariadb ? position_without(ctx, errant, replicates, err) : NULL;
+	_cleanup_free_ char *position = mariadb ? position_without(ctx, errant, replicates, err) : nullptr;
 	return (!mariadb || !str_empty(position)) && is_harmless(ctx, errant, position, err);
 }
 
@@ -332,7 +332,7 @@ int errant_forget(struct context *ctx, const struct facts *facts, const struct e
 		return 0;
 	if (!may_forget(ctx, errant, replicates, err))
 		return 0;
-	if (replicates && context_do(ctx, STATEMENT_STOP_APPLIER, err, NULL))
+	if (replicates && context_do(ctx, STATEMENT_STOP_APPLIER, err, nullptr))
 		return -1;
 	/* Until it stopped, the applier could still skip one. */
 	if (replicates && mariadb && !may_forget(ctx, errant, replicates, err))
@@ -390,7 +390,7 @@ static void turn_renew(void *data)
 {
 	const struct turn *turn = data;
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(turn->ctx, turn->sql, STATEMENT_TURN, &rows, &(struct error){0}, NULL);
+	(void)context_query(turn->ctx, turn->sql, STATEMENT_TURN, &rows, &(struct error){0}, nullptr);
 }
 
 /* One node after the other: two that decide at once would each rely on the other's data. The primary's server says whose turn it is, by a lock
@@ -400,11 +400,11 @@ static int turn_take(struct context *ctx, struct sql **ret_turn, int *ret_renewa
 	struct facts facts = {0};
 	struct sql_rows rows = {0};
 	observe(ctx, LOOK_SERVER | LOOK_PEERS, &facts);
-	const struct peer_facts *primary = facts_primary(&facts) ? facts_primary(&facts) : facts.site.name ? &facts.site : NULL;
+	const struct peer_facts *primary = facts_primary(&facts) ? facts_primary(&facts) : facts.site.name ? &facts.site : nullptr;
 	int rc = !primary ? error_set(err, OCF_ERR_GENERIC, "there is no primary to copy from: the data is kept")
 		 : context_connect_peer(ctx, primary, clock_now_ms() + 5000, ret_turn, err) == SQL_OK &&
-			 context_run(ctx, *ret_turn, STATEMENT_COPY_SESSION, err, NULL) == SQL_OK &&
-			 context_query(ctx, *ret_turn, STATEMENT_TURN, &rows, err, NULL) == SQL_OK
+			 context_run(ctx, *ret_turn, STATEMENT_COPY_SESSION, err, nullptr) == SQL_OK &&
+			 context_query(ctx, *ret_turn, STATEMENT_TURN, &rows, err, nullptr) == SQL_OK
 		     ? 0
 		     : error_wrap(err, "%s cannot be asked which node is rebuilt next", primary->name);
 	bool taken = rc == 0 && rows.rows && str_equal(sql_value(&rows, 0, "taken"), "1");
@@ -419,7 +419,7 @@ static int turn_take(struct context *ctx, struct sql **ret_turn, int *ret_renewa
 	observe(ctx, LOOK_SERVER | LOOK_PEERS | LOOK_USER_DATA, &facts);
 	/* An empty server has nothing to keep, and two would wait for each other. */
 	bool empty = gtid_set_empty(facts.server.executed) && facts.server.user_data == TRI_NO;
-	const struct peer_facts *other = empty ? NULL : facts_without_data(&facts);
+	const struct peer_facts *other = empty ? nullptr : facts_without_data(&facts);
 	if (facts.peers_known != TRI_YES)
 		rc = error_set(err, OCF_ERR_GENERIC, "whether the other nodes have their data is not known: this node's data is kept");
 	else if (other)
@@ -439,9 +439,9 @@ static int turn_take(struct context *ctx, struct sql **ret_turn, int *ret_renewa
  * same file. A copy that is made after this begins in the new one. */
 static int incident_leave_behind(struct context *ctx, const struct peer_facts *primary, struct error *err)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	bool rotated = context_connect_peer(ctx, primary, clock_now_ms() + 5000, &sql, err) == SQL_OK &&
-		       context_run(ctx, sql, STATEMENT_ROTATE_BINLOG, err, NULL) == SQL_OK;
+		       context_run(ctx, sql, STATEMENT_ROTATE_BINLOG, err, nullptr) == SQL_OK;
 	sql_close(sql);
 	return rotated ? 0 : error_wrap(err, "a copy would meet error 1590 again, because %s begins no new binary log", primary->name);
 }
@@ -455,12 +455,12 @@ static const char *why_kept(const struct errant *errant, bool all_saved)
 		return "it is the evidence of the damage";
 	if (!all_saved)
 		return "its errant transactions were not all found in its binary logs";
-	return errant->hides_rows ? "it may have rows that the primary lacks" : NULL;
+	return errant->hides_rows ? "it may have rows that the primary lacks" : nullptr;
 }
 
 int data_give_up(struct context *ctx, const struct errant *errant, struct error *err)
 {
-	struct sql *turn = NULL;
+	struct sql *turn = nullptr;
 	int renewal = -1;
 	bool all = !errant->foreign;
 	int rc = data_is_together(ctx, err);
@@ -490,7 +490,7 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 
 int half_give_up(struct context *ctx, struct error *err)
 {
-	if (data_is_together(ctx, err) || server_down(ctx, err) || datadir_set_aside(ctx, OWN_UNFINISHED, NULL, err))
+	if (data_is_together(ctx, err) || server_down(ctx, err) || datadir_set_aside(ctx, OWN_UNFINISHED, nullptr, err))
 		return -1;
 	datadir_tidy(ctx);
 	return 0;
@@ -502,7 +502,7 @@ int unusable_give_up(struct context *ctx, const struct facts *facts, struct erro
 	struct aside_reason why = {0};
 	if (facts->damaged == TRI_YES || facts->damage) {
 		why.cause = facts->damage ? CAUSE_DAMAGE : "the server's files were damaged";
-		(void)rebuilds_add(ctx, why.cause, NULL);
+		(void)rebuilds_add(ctx, why.cause, nullptr);
 	} else if (!str_equal(directory, OWN_UNFINISHED)) {
 		why.cause = "not recorded, because the node was interrupted while it moved its data";
 	}

@@ -56,11 +56,11 @@ static int entry_take(int from, int to, const char *name, struct error *err)
 /* The list goes first: no server starts with one that names files which are gone. */
 static int logs_move(struct context *ctx, const struct place *place, char *list, int from, int to, struct error *err)
 {
-	char *rest = NULL;
+	char *rest = nullptr;
 	if (entry_take(from, to, basename(place->list), err) || entry_take(from, to, basename(place->state), err) ||
 	    old_binlogs_unlist(ctx, err))
 		return -1;
-	for (const char *path = strtok_r(list, "\n", &rest); path; path = strtok_r(NULL, "\n", &rest))
+	for (const char *path = strtok_r(list, "\n", &rest); path; path = strtok_r(nullptr, "\n", &rest))
 		if (is_log(place, basename(path)) && entry_take(from, to, basename(path), err))
 			return -1;
 	return 0;
@@ -83,7 +83,7 @@ static int place_empty(struct context *ctx, const struct place *place, char *lis
 void aside_binlogs_move(struct context *ctx)
 {
 	_cleanup_(place_clear) struct place place = {0};
-	_cleanup_free_ char *list = NULL;
+	_cleanup_free_ char *list = nullptr;
 	struct error err;
 	/* A list that was inside has gone with the data. */
 	if (place_find(ctx, &place, &err) || file_read(place.list, BINLOG_INDEX_MAX, &list, &err) || (list && place_empty(ctx, &place, list, &err)))

@@ -56,13 +56,13 @@ const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct
 	    {GTID_FLAVOUR_MARIADB, "/usr/bin/mariabackup", "/usr/bin/mbstream"},
 	    {GTID_FLAVOUR_MYSQL, "/usr/bin/xtrabackup", "/usr/bin/xbstream"},
 	};
-	for (size_t i = 0; i < ARRAY_LENGTH(known); i++)
+	for (size_t i = 0; i < countof(known); i++)
 		if (known[i].flavour == flavour && path_exists(known[i].backup) == PRESENCE_YES &&
 		    path_exists(known[i].extract) == PRESENCE_YES)
 			return &known[i];
 	error_set(err, OCF_ERR_INSTALLED, "%s are not installed",
 		  flavour == GTID_FLAVOUR_MARIADB ? "mariadb-backup and mbstream" : "xtrabackup and xbstream");
-	return NULL;
+	return nullptr;
 }
 
 #define THREADS_MAX 8 /* each has buffers of its own, and all of them share one pipe */

@@ -61,10 +61,10 @@ static bool is_foreign(const char *name)
 
 bool clone_is_unfinished(const struct context *ctx)
 {
-	char *const roots[] = {ctx->config.datadir, NULL};
+	char *const roots[] = {ctx->config.datadir, nullptr};
 	bool found = false;
-	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
-	for (FTSENT *entry = tree ? fts_read(tree) : NULL; entry && !found; entry = fts_read(tree)) {
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, nullptr);
+	for (FTSENT *entry = tree ? fts_read(tree) : nullptr; entry && !found; entry = fts_read(tree)) {
 		if (entry->fts_level == 1 && *entry->fts_name == '.') /* what was set aside */
 			(void)fts_set(tree, entry, FTS_SKIP);
 		else
@@ -77,10 +77,10 @@ bool clone_is_unfinished(const struct context *ctx)
 
 int clone_check(const struct context *ctx, char **ret_lost, struct error *err)
 {
-	char *const roots[] = {ctx->config.datadir, NULL};
+	char *const roots[] = {ctx->config.datadir, nullptr};
 	_cleanup_strbuf_ struct strbuf found = {0};
-	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
-	for (FTSENT *entry = tree ? fts_read(tree) : NULL; entry; entry = fts_read(tree)) {
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, nullptr);
+	for (FTSENT *entry = tree ? fts_read(tree) : nullptr; entry; entry = fts_read(tree)) {
 		/* The server's own logs, and what was set aside. */
 		if (entry->fts_level == 1 && (strchr(".#", *entry->fts_name) || str_equal(entry->fts_name, "mysql")))
 			(void)fts_set(tree, entry, FTS_SKIP);
@@ -93,13 +93,13 @@ int clone_check(const struct context *ctx, char **ret_lost, struct error *err)
 		fts_close(tree);
 	if (failure)
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be searched: %s", ctx->config.datadir, strerror(failure));
-	*ret_lost = found.text ? str_printf("%.200s %s", found.text, CLONE_LOSES) : NULL;
+	*ret_lost = found.text ? str_printf("%.200s %s", found.text, CLONE_LOSES) : nullptr;
 	return 0;
 }
 
 static int loss_check(struct context *ctx, const struct peer_facts *donor, const struct loss *loss, struct error *err)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct sql_rows rows = {0};
 	uint64_t answer_ms = ctx->answer_ms;
 	if (!dialect_statement(ctx->dialect, loss->asks))
@@ -107,9 +107,9 @@ static int loss_check(struct context *ctx, const struct peer_facts *donor, const
 	enum sql_outcome outcome = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err);
 	ctx->answer_ms = ANSWER_MS;
 	if (outcome == SQL_OK)
-		outcome = context_query(ctx, sql, loss->asks, &rows, err, "history", row_copy_has_history(ctx) ? "1" : "0", NULL);
+		outcome = context_query(ctx, sql, loss->asks, &rows, err, "history", row_copy_has_history(ctx) ? "1" : "0", nullptr);
 	ctx->answer_ms = answer_ms;
-	const char *lost = outcome == SQL_OK && rows.rows ? sql_value(&rows, 0, "lost") : NULL;
+	const char *lost = outcome == SQL_OK && rows.rows ? sql_value(&rows, 0, "lost") : nullptr;
 	int rc = outcome != SQL_OK ? error_wrap(err, "cannot check which tables a copy of %s would lose", donor->name)
 		 : str_empty(lost) ? 0
 				   : error_set(err, OCF_ERR_GENERIC, "%.200s %s", lost, loss->why);
@@ -130,7 +130,7 @@ static int suspect_check(struct context *ctx, struct sql *sql, const struct sql_
 	_cleanup_free_ char *quoted_schema = name_quoted(schema), *quoted_name = name_quoted(name), *quoted_column = name_quoted(column),
 			    *table = str_printf("%s.%s", quoted_schema, quoted_name);
 	enum statement search = is_json ? STATEMENT_DUMP_OPAQUE : STATEMENT_DUMP_EMOJI;
-	if (context_query(ctx, sql, search, &found, err, "table", table, "name", quoted_column, NULL) != SQL_OK)
+	if (context_query(ctx, sql, search, &found, err, "table", table, "name", quoted_column, nullptr) != SQL_OK)
 		return error_wrap(err, "cannot check whether a dump of %s.%s would be exact", schema, name);
 	if (!found.rows)
 		return 0;
@@ -147,13 +147,13 @@ static int suspect_check(struct context *ctx, struct sql *sql, const struct sql_
 static int values_check(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows suspects = {0};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	uint64_t answer_ms = ctx->answer_ms;
 	if (context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err) != SQL_OK)
 		return error_wrap(err, "%s cannot be asked for a copy", donor->name);
 	sql_keep_alive(sql);
 	ctx->answer_ms = COPY_DEADLINE_MS;
-	int rc = context_query(ctx, sql, STATEMENT_DUMP_SUSPECTS, &suspects, err, NULL) == SQL_OK ? 0 : -1;
+	int rc = context_query(ctx, sql, STATEMENT_DUMP_SUSPECTS, &suspects, err, nullptr) == SQL_OK ? 0 : -1;
 	for (size_t i = 0; rc == 0 && i < suspects.rows; i++)
 		rc = suspect_check(ctx, sql, &suspects, i, err);
 	ctx->answer_ms = answer_ms;
@@ -165,12 +165,12 @@ static int values_check(struct context *ctx, const struct peer_facts *donor, str
 static int means_check(struct context *ctx, const struct peer_facts *donor, bool clones, struct error *err)
 {
 	const char *const needed[] = {
-	    clones ? "GRANT BACKUP_ADMIN ON *.* TO it" : "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO it", NULL};
-	struct sql *sql = NULL;
+	    clones ? "GRANT BACKUP_ADMIN ON *.* TO it" : "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO it", nullptr};
+	struct sql *sql = nullptr;
 	if (context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err) != SQL_OK)
 		return error_wrap(err, "%s cannot be asked for a copy", donor->name);
 	_cleanup_free_ char *lacks = context_lacks(ctx, sql, needed), *there = context_found(ctx, sql, STATEMENT_CLONE_MISSING),
-			    *here = ctx->sql ? context_found(ctx, ctx->sql, STATEMENT_CLONE_MISSING) : NULL;
+			    *here = ctx->sql ? context_found(ctx, ctx->sql, STATEMENT_CLONE_MISSING) : nullptr;
 	sql_close(sql);
 	if (there || here)
 		return error_set(err, OCF_ERR_GENERIC, "the plugin %s is not loaded on %s", there ? there : here,
@@ -183,7 +183,7 @@ static int means_check(struct context *ctx, const struct peer_facts *donor, bool
 
 static int prepared_check(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	int rc = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err) == SQL_OK
 		     ? snapshot_check_prepared(ctx, sql, err)
 		     : error_wrap(err, "%s cannot be asked for a copy", donor->name);
@@ -195,7 +195,7 @@ int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_wa
 {
 	if (way != COPY_FILES && means_check(ctx, donor, ctx->dialect->has_clone, err))
 		return -1;
-	for (const struct loss *loss = losses; loss < losses + ARRAY_LENGTH(losses); loss++)
+	for (const struct loss *loss = losses; loss < losses + countof(losses); loss++)
 		if (loss->way == way && (!loss->flavour || loss->flavour == ctx->dialect->from.flavour) &&
 		    loss_check(ctx, donor, loss, err))
 			return -1;
@@ -207,15 +207,15 @@ int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_wa
 uint64_t copy_size(struct context *ctx, const struct peer_facts *donor)
 {
 	static const enum statement parts[] = {STATEMENT_DATA_SIZE, STATEMENT_OTHER_DATA_SIZE};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error why;
 	uint64_t answer_ms = ctx->answer_ms, bytes = 0;
 	enum sql_outcome outcome = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, &why);
 	ctx->answer_ms = ANSWER_MS;
-	for (size_t i = 0; outcome == SQL_OK && i < ARRAY_LENGTH(parts); i++) {
+	for (size_t i = 0; outcome == SQL_OK && i < countof(parts); i++) {
 		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 		if (dialect_statement(ctx->dialect, parts[i]))
-			outcome = context_query(ctx, sql, parts[i], &rows, &why, NULL);
+			outcome = context_query(ctx, sql, parts[i], &rows, &why, nullptr);
 		bytes += number_or(sql_value(&rows, 0, "bytes"), 0);
 	}
 	ctx->answer_ms = answer_ms;
@@ -230,10 +230,10 @@ uint64_t copy_size(struct context *ctx, const struct peer_facts *donor)
 static bool donor_may_have(struct context *ctx, const struct peer_facts *donor, enum statement query)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error ignored;
 	bool known = context_connect_peer(ctx, donor, clock_now_ms() + 3000, &sql, &ignored) == SQL_OK &&
-		     context_query(ctx, sql, query, &rows, &ignored, NULL) == SQL_OK;
+		     context_query(ctx, sql, query, &rows, &ignored, nullptr) == SQL_OK;
 	sql_close(sql);
 	return !known || sql_value(&rows, 0, "found");
 }

@@ -46,11 +46,11 @@ char *copy_field(const char *sentence)
 
 int channel_identity(char **ret_identity, char **ret_fingerprint, struct error *err)
 {
-	char *const argv[] = {(char *)CHANNEL_PROGRAM, (char *)"identity", NULL};
+	char *const argv[] = {(char *)CHANNEL_PROGRAM, (char *)"identity", nullptr};
 	const struct proc_helper helper = {.argv = argv, .input = -1};
-	char *text = NULL;
+	char *text = nullptr;
 	int status = 0;
-	if (proc_help(&helper, clock_now_ms() + 10000, &status, &text, NULL, err))
+	if (proc_help(&helper, clock_now_ms() + 10000, &status, &text, nullptr, err))
 		return -1;
 	size_t length = text ? strcspn(text, "\n") : 0;
 	if (status != 0 || length != 64 || strspn(text, "0123456789abcdef") != length) {
@@ -68,7 +68,7 @@ static bool order_lives(struct context *ctx, const char *attempt)
 	struct sql_rows rows = {0};
 	struct error why;
 	if (context_connect(ctx, clock_now_ms() + 3000, &why) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_COPY_ORDER, &rows, &why, "attempt", attempt, NULL) != SQL_OK)
+	    context_query(ctx, ctx->sql, STATEMENT_COPY_ORDER, &rows, &why, "attempt", attempt, nullptr) != SQL_OK)
 		return false;
 	bool lives = rows.rows && sql_value(&rows, 0, "lives");
 	sql_rows_clear(&rows);
@@ -120,7 +120,7 @@ static int send_files(struct context *ctx, const struct fields *order, const cha
 			    rate,
 			    (char *)fields_get(order, "address"),
 			    (char *)fields_get(order, "port"),
-			    NULL};
+			    nullptr};
 	struct proc_helper writer = {.argv = to, .input = -1, .secret = identity};
 	_cleanup_(rate_watch_clear) struct rate_watch watch = {.ctx = ctx};
 	if (ctx->config.provision_rate)
@@ -155,15 +155,15 @@ static void answer_last(struct context *ctx, const char *node, const char *attem
 			log_warning("node attribute %s: %s", name, err.sentence);
 		clock_pause_ms(500);
 	} while (is_ordered(ctx, node, attempt) && clock_left_ms(deadline_ms) > 0);
-	if (cluster_attr_set(name, NULL, ATTR_PRIVATE, clock_now_ms() + 5000, &err))
+	if (cluster_attr_set(name, nullptr, ATTR_PRIVATE, clock_now_ms() + 5000, &err))
 		log_warning("node attribute %s: %s", name, err.sentence);
 }
 
 static void serve(struct context *ctx, const char *node, const struct fields *order)
 {
 	struct error err = {0};
-	char *identity = NULL, *fingerprint = NULL;
-	_cleanup_free_ char *position = NULL;
+	char *identity = nullptr, *fingerprint = nullptr;
+	_cleanup_free_ char *position = nullptr;
 	const char *attempt = fields_get(order, "attempt");
 	if (channel_identity(&identity, &fingerprint, &err)) {
 		log_warning("no copy for %s: %s", node, err.sentence);
@@ -188,7 +188,7 @@ static void strangers_cut(struct context *ctx)
 	struct error err;
 	const char *ours = ctx->credentials.replication.user;
 	if (!ours || context_connect(ctx, clock_now_ms() + 3000, &err) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_COPY_HOLDERS, &rows, &err, NULL) != SQL_OK)
+	    context_query(ctx, ctx->sql, STATEMENT_COPY_HOLDERS, &rows, &err, nullptr) != SQL_OK)
 		return;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *id = sql_value(&rows, i, "id"), *user = sql_value(&rows, i, "user");
@@ -197,7 +197,7 @@ static void strangers_cut(struct context *ctx)
 		_cleanup_free_ char *who = str_dup(user);
 		str_plain(who, '?');
 		log_warning("kills connection %s of the account %.64s: it holds the lock by which nodes ask for a copy", id, who);
-		if (context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, &err, "id", id, NULL) != SQL_OK)
+		if (context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, &err, "id", id, nullptr) != SQL_OK)
 			log_warning("%s", err.sentence);
 	}
 	sql_rows_clear(&rows);
@@ -207,7 +207,7 @@ static int donor_main(void *data)
 {
 	struct context *ctx = data;
 	struct fields order = {0};
-	_cleanup_free_ char *node = NULL;
+	_cleanup_free_ char *node = nullptr;
 	struct error busy;
 	int lock = -1;
 	uint64_t deadline_ms = clock_now_ms() + ORDER_MS;

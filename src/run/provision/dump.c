@@ -64,7 +64,7 @@ static int plugins_link(const char *dir, struct error *err)
 {
 	glob_t found;
 	int rc = dir_make(dir, 0700, 0, 0, err);
-	if (rc || glob(PLUGIN_DIRECTORIES "/" SCRAMBLING_PLUGINS, GLOB_BRACE, NULL, &found))
+	if (rc || glob(PLUGIN_DIRECTORIES "/" SCRAMBLING_PLUGINS, GLOB_BRACE, nullptr, &found))
 		return rc;
 	for (size_t i = 0; rc == 0 && i < found.gl_pathc; i++) {
 		_cleanup_free_ char *link = str_printf("%s%s", dir, strrchr(found.gl_pathv[i], '/'));
@@ -102,7 +102,7 @@ static int mariadb_definitions(const struct context *ctx, const struct peer_fact
 				    "--hex-blob",
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
-				    NULL};
+				    nullptr};
 	const struct proc_helper dump = {
 	    .argv = (char *const *)argv, .input = -1, .output = output, .secret = secret, .remote_port = (unsigned int)donor->port};
 	int rc = proc_help_pipeline(&dump, 1, clock_now_ms() + COPY_DEADLINE_MS, err);
@@ -149,21 +149,20 @@ static void load_clear(struct load *load)
 }
 
 /* Watches the client. When that has reached the script's pause, the rows are copied, and the client goes on. */
-static int rows_load(void *data, const struct proc *client, struct error *err)
+static int rows_load(void *data, const struct proc *, struct error *err)
 {
 	struct load *load = data;
 	_cleanup_(sql_rows_clear) struct sql_rows paused = {0};
-	(void)client;
 	if (load->has_rows)
 		return 0;
-	if (context_query(&load->root, load->root.sql, STATEMENT_DUMP_PAUSED, &paused, err, NULL) != SQL_OK)
+	if (context_query(&load->root, load->root.sql, STATEMENT_DUMP_PAUSED, &paused, err, nullptr) != SQL_OK)
 		return -1;
 	if (!sql_value(&paused, 0, "found"))
 		return 0;
 	if (snapshot_copy(&load->snapshot, &load->loader, err))
 		return -1;
 	load->has_rows = true;
-	return context_do(&load->root, STATEMENT_DUMP_RESUME, err, NULL);
+	return context_do(&load->root, STATEMENT_DUMP_RESUME, err, nullptr);
 }
 
 static int script_run(struct load *load, struct error *err)
@@ -180,8 +179,8 @@ static int script_run(struct load *load, struct error *err)
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
 				    "--comments", /* in the bodies of triggers, and of MySQL's other stored programs */
-				    is_mysql(ctx) ? "--binary-mode" : NULL,
-				    NULL};
+				    is_mysql(ctx) ? "--binary-mode" : nullptr,
+				    nullptr};
 	const struct proc_helper helper = {
 	    .argv = (char *const *)argv, .input = load->script, .secret = login, .watch = rows_load, .watch_ms = LOOK_MS, .data = load};
 	if (proc_help_pipeline(&helper, 1, clock_now_ms() + COPY_DEADLINE_MS, err))
@@ -198,16 +197,16 @@ static int position_set(struct context *ctx, const char *position, struct error 
 	if (context_connect(ctx, clock_now_ms() + CONNECT_MS, err) != SQL_OK)
 		return -1;
 	if (is_mysql(ctx)) {
-		if (context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL) ||
-		    context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, NULL))
+		if (context_do(ctx, STATEMENT_RESET_BINLOG, err, nullptr) ||
+		    context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, nullptr))
 			return -1;
-		return context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL);
+		return context_do(ctx, STATEMENT_CLOSE_WRITES, err, nullptr);
 	}
 	if (str_empty(position))
 		return error_set(err, OCF_ERR_GENERIC, "the copy does not say where it was taken");
-	if (context_do(ctx, STATEMENT_SET_POSITION, err, "set", position, NULL))
+	if (context_do(ctx, STATEMENT_SET_POSITION, err, "set", position, nullptr))
 		return -1;
-	return context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, NULL);
+	return context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, nullptr);
 }
 
 /* The system tables are now those of the donor's series, and the file of mariadb-upgrade still names this server's. With the donor's
@@ -225,7 +224,7 @@ static int series_note(const struct context *ctx, const char *donor_version, str
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err))
 		return -1;
 	_cleanup_free_ char *text = str_printf("%u.%u.%u-MariaDB", donor.major, donor.minor, donor.patch);
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", ctx->config.datadir, names[i]);
 		if (file_write_for(path, text, strlen(text) + 1, uid, gid, err))
 			return -1;
@@ -237,13 +236,13 @@ int dump_load(struct context *ctx, const struct peer_facts *donor, struct error 
 {
 	_cleanup_(load_clear) struct load load = {
 	    .root = *ctx, .snapshot = {.ctx = &load.root}, .script = memfd_create("definitions", MFD_CLOEXEC)};
-	load.root.sql = NULL;
+	load.root.sql = nullptr;
 	load.root.answer_ms = ANSWER_MS;
 	if (load.script < 0)
 		return error_set(err, OCF_ERR_GENERIC, "there is no memory for the donor's definitions: %s", strerror(errno));
-	if (dump_possible(ctx, err) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL))
+	if (dump_possible(ctx, err) || context_do(ctx, STATEMENT_AGENT_WRITES, err, nullptr))
 		return -1;
-	if (loader_open(&load.loader, &load.root, err) || context_do(&load.root, STATEMENT_DUMP_HOLD, err, NULL))
+	if (loader_open(&load.loader, &load.root, err) || context_do(&load.root, STATEMENT_DUMP_HOLD, err, nullptr))
 		return -1;
 	if (snapshot_take(&load.snapshot, donor, err) || script_write(&load.root, donor, load.script, err))
 		return -1;
@@ -256,7 +255,7 @@ int dump_load(struct context *ctx, const struct peer_facts *donor, struct error 
 
 int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
-	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL))
+	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, nullptr) || context_do(ctx, STATEMENT_RESET_BINLOG, err, nullptr))
 		return -1;
 	trust_raise(ctx);
 	if (store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err) || dump_load(ctx, donor, err) || trust_restore(ctx, err) ||

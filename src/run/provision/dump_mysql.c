@@ -67,13 +67,13 @@ int dump_mysql_definitions(const struct context *ctx, const struct peer_facts *d
 				    "--ignore-table=mysql.event",
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
-				    NULL};
-	const char *const filter[] = {SED, "-E", mending, NULL};
+				    nullptr};
+	const char *const filter[] = {SED, "-E", mending, nullptr};
 	const struct proc_helper helpers[] = {
 	    {.argv = (char *const *)from, .input = -1, .secret = secret, .remote_port = (unsigned int)donor->port},
 	    {.argv = (char *const *)filter, .output = output},
 	};
-	int rc = proc_help_pipeline(helpers, ARRAY_LENGTH(helpers), clock_now_ms() + COPY_DEADLINE_MS, err);
+	int rc = proc_help_pipeline(helpers, countof(helpers), clock_now_ms() + COPY_DEADLINE_MS, err);
 	explicit_bzero(secret, strlen(secret));
 	return rc;
 }

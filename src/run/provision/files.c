@@ -84,8 +84,8 @@ static int lock_take(struct context *ctx, const struct peer_facts *donor, const 
 {
 	struct sql_rows rows = {0};
 	if (context_connect_peer(ctx, donor, clock_now_ms() + 5000, ret, err) != SQL_OK ||
-	    context_run(ctx, *ret, STATEMENT_COPY_SESSION, err, NULL) != SQL_OK ||
-	    context_query(ctx, *ret, STATEMENT_COPY_LOCK, &rows, err, "attempt", attempt, NULL) != SQL_OK)
+	    context_run(ctx, *ret, STATEMENT_COPY_SESSION, err, nullptr) != SQL_OK ||
+	    context_query(ctx, *ret, STATEMENT_COPY_LOCK, &rows, err, "attempt", attempt, nullptr) != SQL_OK)
 		return -1;
 	*ret_taken = rows.rows && str_equal(sql_value(&rows, 0, "taken"), "1");
 	sql_rows_clear(&rows);
@@ -106,7 +106,7 @@ static void order_withdraw(struct context *ctx)
 {
 	_cleanup_free_ char *name = copy_attr_name(ctx, COPY_SIDE_RECIPIENT);
 	struct error err;
-	if (cluster_attr_set(name, NULL, ATTR_PRIVATE, clock_now_ms() + 5000, &err))
+	if (cluster_attr_set(name, nullptr, ATTR_PRIVATE, clock_now_ms() + 5000, &err))
 		log_warning("node attribute %s: %s", name, err.sentence);
 }
 
@@ -140,7 +140,7 @@ static int lock_check(struct context *ctx, const struct order *order, struct err
 	struct sql_rows rows = {0};
 	if (!order->lock)
 		return 0;
-	if (context_query(ctx, order->lock, STATEMENT_COPY_ORDER, &rows, err, "attempt", order->attempt, NULL) != SQL_OK)
+	if (context_query(ctx, order->lock, STATEMENT_COPY_ORDER, &rows, err, "attempt", order->attempt, nullptr) != SQL_OK)
 		return error_wrap(err, "the donor's server is gone");
 	sql_rows_clear(&rows);
 	return 0;
@@ -152,7 +152,7 @@ static bool donor_has_failed(struct context *ctx, const struct order *order, con
 	struct fields answer = {0};
 	bool failed = answer_read(ctx, donor, &answer) && str_equal(fields_get(&answer, "attempt"), order->attempt) &&
 		      str_equal(fields_get(&answer, "state"), "failed");
-	const char *why = failed ? fields_get(&answer, "reason") : NULL;
+	const char *why = failed ? fields_get(&answer, "reason") : nullptr;
 	if (failed)
 		error_set(err, OCF_ERR_GENERIC, "the donor %s says: %.300s", donor, why ? why : "it has failed");
 	fields_clear(&answer);
@@ -197,7 +197,7 @@ static int receive(struct context *ctx, const struct order *order, const char *d
 {
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)order->port);
 	char *const from[] = {
-	    (char *)CHANNEL_PROGRAM, (char *)"receive", (char *)"@SECRET@", order->donor_key, (char *)"30", ctx->count_file, port, NULL};
+	    (char *)CHANNEL_PROGRAM, (char *)"receive", (char *)"@SECRET@", order->donor_key, (char *)"30", ctx->count_file, port, nullptr};
 	const struct proc_helper reader = {.argv = from, .input = -1, .secret = order->identity};
 	int rc = proc_help_pipe(&reader, writer, clock_now_ms() + COPY_DEADLINE_MS, err);
 	/* What has kept it from coming, or from going on, is known there. */
@@ -210,10 +210,10 @@ static int receive(struct context *ctx, const struct order *order, const char *d
  * there is no such place here, or it has an older table. */
 static int places_forget(const char *dir, uid_t uid, gid_t gid, struct error *err)
 {
-	char *const argv[] = {(char *)"/usr/bin/find", (char *)dir, (char *)"-name", (char *)"*.isl", (char *)"-delete", NULL};
+	char *const argv[] = {(char *)"/usr/bin/find", (char *)dir, (char *)"-name", (char *)"*.isl", (char *)"-delete", nullptr};
 	const struct proc_helper helper = {.argv = argv, .input = -1, .uid = uid, .gid = gid};
 	int status = 0;
-	if (proc_help(&helper, clock_now_ms() + 600000, &status, NULL, NULL, err))
+	if (proc_help(&helper, clock_now_ms() + 600000, &status, nullptr, nullptr, err))
 		return -1;
 	return status == 0 ? 0 : error_set(err, OCF_ERR_GENERIC, "%s cannot be searched", dir);
 }
@@ -230,15 +230,15 @@ static uint64_t prepare_memory_mb(void)
 /* The redo log that came along is applied to the files: from here on it is a data directory. */
 static int prepare(struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid, struct error *err)
 {
-	_cleanup_free_ char *target = str_printf("--target-dir=%s", dir), *tmpdir = str_printf("--tmpdir=%s", dir), *errors = NULL;
+	_cleanup_free_ char *target = str_printf("--target-dir=%s", dir), *tmpdir = str_printf("--tmpdir=%s", dir), *errors = nullptr;
 	_cleanup_free_ char *memory = str_printf("--use-memory=%lluM", (unsigned long long)prepare_memory_mb());
-	char *const argv[] = {(char *)programs->backup, (char *)"--prepare", target, tmpdir, memory, NULL};
+	char *const argv[] = {(char *)programs->backup, (char *)"--prepare", target, tmpdir, memory, nullptr};
 	/* The program has an InnoDB of its own, and the copy's backup-my.cnf may name production's directories. */
 	const struct isolation isolation = {.writable = {dir}, .network = keyring_is_remote(ctx)};
 	const struct proc_helper helper = {
-	    .argv = argv, .input = -1, .uid = uid, .gid = gid, .isolation = isolation_is_permitted() ? &isolation : NULL, .site = true};
+	    .argv = argv, .input = -1, .uid = uid, .gid = gid, .isolation = isolation_is_permitted() ? &isolation : nullptr, .site = true};
 	int status = 0;
-	if (proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, &errors, err))
+	if (proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, nullptr, &errors, err))
 		return -1;
 	if (status == 0)
 		return 0;
@@ -252,18 +252,18 @@ static int prepare(struct context *ctx, const char *dir, const struct copy_progr
 static struct gtid_set *position_read(const struct context *ctx, const char *dir, struct error *err)
 {
 	static const char *const names[] = {COPY_INFO, "xtrabackup_binlog_info"};
-	_cleanup_free_ char *text = NULL;
-	for (size_t i = 0; !text && i < ARRAY_LENGTH(names); i++) {
+	_cleanup_free_ char *text = nullptr;
+	for (size_t i = 0; !text && i < countof(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", dir, names[i]);
 		if (file_read(path, INFO_MAX, &text, err))
-			return NULL;
+			return nullptr;
 	}
-	const char *last = text ? strrchr(text, '\t') : NULL;
-	struct gtid_set *set = last ? gtid_set_parse(ctx->dialect->from.flavour, last + 1 + strspn(last + 1, " ")) : NULL;
+	const char *last = text ? strrchr(text, '\t') : nullptr;
+	struct gtid_set *set = last ? gtid_set_parse(ctx->dialect->from.flavour, last + 1 + strspn(last + 1, " ")) : nullptr;
 	if (!set || gtid_set_empty(set)) {
 		gtid_set_free(set);
 		error_set(err, OCF_ERR_GENERIC, "the copy in %s does not say where it was taken", dir);
-		return NULL;
+		return nullptr;
 	}
 	return set;
 }
@@ -281,7 +281,7 @@ struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct
 			      struct error *err)
 {
 	if (programs && (places_forget(dir, uid, gid, err) || prepare(ctx, dir, programs, uid, gid, err) || amendment_apply(dir, err)))
-		return NULL;
+		return nullptr;
 	/* Most copies have none, and start all the same. */
 	struct error why;
 	if (programs && ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB && scratch_server_roll_back(ctx, dir, uid, gid, &why))
@@ -290,12 +290,12 @@ struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct
 	if (!position || dir_sync_all(dir, err) == 0)
 		return position;
 	gtid_set_free(position);
-	return NULL;
+	return nullptr;
 }
 
 uint64_t copy_counted(const struct context *ctx)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error ignored;
 	uint64_t count;
 	return file_read(ctx->count_file, 32, &text, &ignored) == 0 && text && parse_u64(text, 0, UINT64_MAX, &count) ? count : 0;
@@ -334,12 +334,12 @@ struct gtid_set *copy_position_found(struct context *ctx, const struct gtid_set 
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (gtid_set_flavour(noted) != GTID_FLAVOUR_MARIADB)
 		return gtid_set_copy(noted);
-	if (context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, NULL) != SQL_OK)
-		return NULL;
+	if (context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, nullptr) != SQL_OK)
+		return nullptr;
 	_cleanup_gtid_ struct gtid_set *applied = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "position"));
 	if (gtid_set_reaches(noted, applied))
 		return gtid_set_copy(noted);
-	_cleanup_free_ char *furthest = gtid_set_add(applied, noted) ? gtid_set_position(applied) : NULL;
+	_cleanup_free_ char *furthest = gtid_set_add(applied, noted) ? gtid_set_position(applied) : nullptr;
 	if (!furthest)
 		error_set(err, OCF_ERR_GENERIC, "the server on the copy does not say a valid gtid_slave_pos");
 	return gtid_set_parse(GTID_FLAVOUR_MARIADB, furthest);
@@ -348,7 +348,7 @@ struct gtid_set *copy_position_found(struct context *ctx, const struct gtid_set 
 int copy_position(struct context *ctx, struct error *err)
 {
 	_cleanup_gtid_ struct gtid_set *noted = position_read(ctx, ctx->config.datadir, err),
-				       *set = noted ? copy_position_found(ctx, noted, err) : NULL;
+				       *set = noted ? copy_position_found(ctx, noted, err) : nullptr;
 	if (!set)
 		return -1;
 	_cleanup_free_ char *state = gtid_set_state(set), *position = gtid_set_position(set);
@@ -356,10 +356,11 @@ int copy_position(struct context *ctx, struct error *err)
 		return error_set(err, OCF_ERR_GENERIC, "%.300s, where the copy was taken, is not a valid position to replicate from",
 				 state);
 	/* The donor may have been a replica: its source is not ours. */
-	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_FORGET_SOURCE, err, NULL) ||
-	    context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL) || context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", state, NULL) ||
+	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, nullptr) || context_do(ctx, STATEMENT_FORGET_SOURCE, err, nullptr) ||
+	    context_do(ctx, STATEMENT_RESET_BINLOG, err, nullptr) ||
+	    context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", state, nullptr) ||
 	    (dialect_statement(ctx->dialect, STATEMENT_SET_POSITION) &&
-	     context_do(ctx, STATEMENT_SET_POSITION, err, "set", position, NULL)) ||
+	     context_do(ctx, STATEMENT_SET_POSITION, err, "set", position, nullptr)) ||
 	    dir_sync_all(ctx->config.datadir, err) || file_remove(ctx->failures_file, err))
 		return -1;
 	/* If it came back, the server would be told so again, after it had gone on from there. */
@@ -375,7 +376,7 @@ static int copy_make(struct context *ctx, struct order *order, const struct peer
 	if (!programs || account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || dir_make(ctx->copy_dir, 0700, uid, gid, err))
 		return -1;
 	_cleanup_free_ char *parallel = str_printf("--parallel=%u", copy_threads());
-	char *const to[] = {(char *)programs->extract, (char *)"-x", parallel, (char *)"-C", ctx->copy_dir, NULL};
+	char *const to[] = {(char *)programs->extract, (char *)"-x", parallel, (char *)"-C", ctx->copy_dir, nullptr};
 	const struct proc_helper writer = {.argv = to, .input = -1, .uid = uid, .gid = gid};
 	copy_progress(ctx, bytes, "copies from %s", donor->name);
 	if (receive(ctx, order, donor->name, &writer, err) || answer_wait(ctx, order, donor->name, "done", END_MS, err))
@@ -395,7 +396,7 @@ static int order_carry_out(struct context *ctx, struct order *order, const struc
 	int rc = order_publish(ctx, order, donor, err) || answer_wait(ctx, order, donor->name, "ready", DONOR_MS, err) ? -1 : 0;
 	/* From here on the donor's process itself says that it is busy. */
 	sql_close(order->lock);
-	order->lock = NULL;
+	order->lock = nullptr;
 	if (rc == 0)
 		rc = data_give_up(ctx, errant, err) || copy_make(ctx, order, donor, bytes, err) ? -1 : 0;
 	order_withdraw(ctx);
@@ -418,11 +419,11 @@ int files_from(struct context *ctx, const struct peer_facts *donor, uint64_t byt
 
 static int port_choose(uint64_t *ret, struct error *err)
 {
-	char *const argv[] = {(char *)CHANNEL_PROGRAM, (char *)"port", NULL};
+	char *const argv[] = {(char *)CHANNEL_PROGRAM, (char *)"port", nullptr};
 	const struct proc_helper helper = {.argv = argv, .input = -1};
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	const char *at;
-	if (proc_help(&helper, clock_now_ms() + 10000, NULL, &text, NULL, err))
+	if (proc_help(&helper, clock_now_ms() + 10000, nullptr, &text, nullptr, err))
 		return -1;
 	return (at = text) && parse_digits(&at, ret) ? 0 : error_set(err, OCF_ERR_GENERIC, "%s finds no free port", CHANNEL_PROGRAM);
 }
@@ -442,24 +443,24 @@ struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor
 	bool taken = false;
 	if (lock_take(ctx, donor, order.attempt, &order.lock, &taken, err) || channel_identity(&order.identity, &order.fingerprint, err) ||
 	    port_choose(&order.port, err))
-		return NULL;
+		return nullptr;
 	if (!taken) {
 		error_set(err, OCF_ERR_GENERIC, "%s is sending another copy: try again when that has ended", donor->name);
-		return NULL;
+		return nullptr;
 	}
 	int rc = order_publish(ctx, &order, donor, err) || answer_wait(ctx, &order, donor->name, "ready", DONOR_MS, err) ? -1 : 0;
 	sql_close(order.lock);
-	order.lock = NULL;
+	order.lock = nullptr;
 	if (rc == 0 && receive(ctx, &order, donor->name, writer, err))
 		rc = fetch_explain(&order, donor->name, err);
 	if (rc == 0)
 		rc = answer_wait(ctx, &order, donor->name, "done", END_MS, err);
 	order_withdraw(ctx);
 	store_remove(ctx->count_file);
-	struct gtid_set *set = rc ? NULL : gtid_set_parse(ctx->dialect->from.flavour, order.position);
+	struct gtid_set *set = rc ? nullptr : gtid_set_parse(ctx->dialect->from.flavour, order.position);
 	if (rc || (set && !gtid_set_empty(set)))
 		return set;
 	gtid_set_free(set);
 	error_set(err, OCF_ERR_GENERIC, "the agent on %s is older, and does not say where the copy was taken: run this there", donor->name);
-	return NULL;
+	return nullptr;
 }

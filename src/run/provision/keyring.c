@@ -29,25 +29,25 @@ enum {
 static char *default_of(const struct context *ctx, const struct user_options *options, const char *name, struct error *err)
 {
 	static const char *const passed[] = {"basedir", "plugin_dir", "early_plugin_load"};
-	_cleanup_free_ char *help = NULL, *label = str_printf("\n%s ", name);
+	_cleanup_free_ char *help = nullptr, *label = str_printf("\n%s ", name);
 	char **argv = argv_append(argv_append(mem_alloc(sizeof(*argv)), ctx->config.binary), "--no-defaults");
-	for (size_t i = 0; i < ARRAY_LENGTH(passed); i++) {
+	for (size_t i = 0; i < countof(passed); i++) {
 		const char *value = user_options_get(options, passed[i]);
-		_cleanup_free_ char *option = value ? str_printf("--%s=%s", passed[i], value) : NULL;
+		_cleanup_free_ char *option = value ? str_printf("--%s=%s", passed[i], value) : nullptr;
 		argv = option ? argv_append(argv, option) : argv;
 	}
 	argv = argv_append(argv_append(argv, "--verbose"), "--help");
-	bool failed = server_program_ask(&ctx->config, argv, HELP_MS, NULL, &help, NULL, err) != 0;
+	bool failed = server_program_ask(&ctx->config, argv, HELP_MS, nullptr, &help, nullptr, err) != 0;
 	argv_free(argv);
 	for (char *underscore = label; (underscore = strchr(underscore, '_'));)
 		*underscore = '-';
-	const char *line = help ? strstr(help, label) : NULL, *value = line ? line + strlen(label) : "";
+	const char *line = help ? strstr(help, label) : nullptr, *value = line ? line + strlen(label) : "";
 	value += strspn(value, " ");
 	if (*value == '/')
 		return str_ndup(value, strcspn(value, "\n"));
 	if (!failed)
 		error_set(err, OCF_ERR_ARGS, "the server does not say its default of %s: set it in %s", name, ctx->config.config);
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the absolute path in a variable. base: the directory to which a relative value refers. The caller frees. */
@@ -63,8 +63,8 @@ static char *path_of(const struct context *ctx, const struct user_options *optio
 static const char *json_value(const char *text, const char *key)
 {
 	_cleanup_free_ char *quoted = str_printf("\"%s\"", key);
-	const char *at = text ? strstr(text, quoted) : NULL;
-	return at ? at + strlen(quoted) + strspn(at + strlen(quoted), ": \t\r\n") : NULL;
+	const char *at = text ? strstr(text, quoted) : nullptr;
+	return at ? at + strlen(quoted) + strspn(at + strlen(quoted), ": \t\r\n") : nullptr;
 }
 
 /* Returns the path of a file in the data directory. While a restore has emptied that, the file is with the newest saved data, from where the
@@ -73,7 +73,7 @@ static char *local_path(const struct context *ctx, const char *name)
 {
 	_cleanup_free_ char *pattern = str_printf("%s/" OWN_DAMAGED "/[0-9]*/%s", ctx->config.datadir, name);
 	_cleanup_(globfree) glob_t saved = {0};
-	bool moved = dir_is_empty(ctx->config.datadir) == PRESENCE_YES && glob(pattern, 0, NULL, &saved) == 0;
+	bool moved = dir_is_empty(ctx->config.datadir) == PRESENCE_YES && glob(pattern, 0, nullptr, &saved) == 0;
 	return moved ? str_dup(saved.gl_pathv[saved.gl_pathc - 1]) : in_datadir(ctx, name);
 }
 
@@ -85,21 +85,21 @@ static int settings_read(const struct context *ctx, const char *global, const ch
 		return -1;
 	if (!str_starts(json_value(*ret_text, key), "true"))
 		return 0;
-	str_set(ret_text, NULL);
+	str_set(ret_text, nullptr);
 	*ret_local = local_path(ctx, basename(global));
 	return file_read(*ret_local, SETTINGS_MAX, ret_text, err);
 }
 
 static int component_find(const struct context *ctx, const struct user_options *options, struct keyring *keyring, struct error *err)
 {
-	_cleanup_free_ char *program = realpath(ctx->config.binary, NULL), *manifest = NULL, *local = NULL;
+	_cleanup_free_ char *program = realpath(ctx->config.binary, nullptr), *manifest = nullptr, *local = nullptr;
 	keyring->manifest = str_printf("%s.my", program ? program : ctx->config.binary);
 	if (settings_read(ctx, keyring->manifest, "read_local_manifest", &keyring->local_manifest, &manifest, err))
 		return -1;
-	const char *at = manifest ? strstr(manifest, COMPONENT) : NULL;
+	const char *at = manifest ? strstr(manifest, COMPONENT) : nullptr;
 	if (!at)
 		return 0;
-	_cleanup_free_ char *name = str_ndup(at, strcspn(at, "\", ")), *plugins = path_of(ctx, options, "plugin_dir", NULL, err);
+	_cleanup_free_ char *name = str_ndup(at, strcspn(at, "\", ")), *plugins = path_of(ctx, options, "plugin_dir", nullptr, err);
 	if (!plugins)
 		return -1;
 	keyring->config = str_printf("%s/%s.cnf", plugins, name);
@@ -109,7 +109,7 @@ static int component_find(const struct context *ctx, const struct user_options *
 	const char *path = json_value(keyring->settings, "path");
 	if (!path)
 		return 0;
-	_cleanup_free_ char *file = *path == '"' ? str_ndup(path + 1, strcspn(path + 1, "\"")) : NULL;
+	_cleanup_free_ char *file = *path == '"' ? str_ndup(path + 1, strcspn(path + 1, "\"")) : nullptr;
 	if (str_empty(file) || strchr(file, '\\'))
 		return error_set(err, OCF_ERR_ARGS, "the path in %s is not understood: write it without backslashes",
 				 local ? local : keyring->config);
@@ -127,15 +127,15 @@ static int plugin_find(const struct context *ctx, const struct user_options *opt
 	    {"keyring_file", "keyring_file_data", false},
 	    {"keyring_encrypted_file", "keyring_encrypted_file_data", false},
 	    {"keyring_aws", "keyring_aws_storage_file", true},
-	    {"keyring_hashicorp", NULL, true},
-	    {"keyring_oci", NULL, true},
-	    {"keyring_okv", NULL, true},
-	    {"keyring_vault", NULL, true},
-	    {"aws_key_management", NULL, true},
-	    {"hashicorp_key_management", NULL, true},
+	    {"keyring_hashicorp", nullptr, true},
+	    {"keyring_oci", nullptr, true},
+	    {"keyring_okv", nullptr, true},
+	    {"keyring_vault", nullptr, true},
+	    {"aws_key_management", nullptr, true},
+	    {"hashicorp_key_management", nullptr, true},
 	};
 	const char *loaded = user_options_get(options, "early_plugin_load");
-	for (size_t i = 0; i < ARRAY_LENGTH(plugins); i++) {
+	for (size_t i = 0; i < countof(plugins); i++) {
 		if (!user_options_begin(options, plugins[i].prefix) && !(loaded && strstr(loaded, plugins[i].prefix)))
 			continue;
 		keyring->remote = plugins[i].remote;
@@ -191,7 +191,7 @@ static int user_copy(const char *from, const char *to, uid_t uid, gid_t gid, str
 
 static int settings_write(const struct keyring *keyring, const char *copy, uid_t uid, gid_t gid, struct error *err)
 {
-	const char *all = keyring->settings, *value = keyring->file ? json_value(all, "path") + 1 : NULL;
+	const char *all = keyring->settings, *value = keyring->file ? json_value(all, "path") + 1 : nullptr;
 	_cleanup_free_ char *path = str_printf("%s.cnf", copy),
 			    *text =
 				value ? str_printf("%.*s%s%s", (int)(value - all), all, copy, value + strcspn(value, "\"")) : str_dup(all);
@@ -210,7 +210,7 @@ int keyring_copy(const struct keyring *keyring, const char *dir, uid_t uid, gid_
 static bool files_equal(const char *one, const char *other)
 {
 	_cleanup_(file_unmap) struct file_map a = {0}, b = {0};
-	return file_map(one, &a, NULL) == 0 && file_map(other, &b, NULL) == 0 && a.size == b.size &&
+	return file_map(one, &a, nullptr) == 0 && file_map(other, &b, nullptr) == 0 && a.size == b.size &&
 	       (!a.size || memcmp(a.bytes, b.bytes, a.size) == 0);
 }
 

@@ -50,14 +50,14 @@
 /* It has all that the primary had a moment ago: no backlog, nothing broken. */
 static bool is_current(struct context *ctx, const struct peer_facts *peer, const struct gtid_set *wanted)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct sql_rows rows = {0};
 	struct error why;
 	bool current = false;
 	if (context_connect_peer(ctx, peer, clock_now_ms() + 3000, &sql, &why) == SQL_OK &&
-	    context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &why, NULL) == SQL_OK) {
+	    context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &why, nullptr) == SQL_OK) {
 		_cleanup_gtid_ struct gtid_set *executed =
-		    gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : NULL);
+		    gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : nullptr);
 		current = gtid_set_contains(executed, wanted);
 		sql_rows_clear(&rows);
 	} else {
@@ -70,7 +70,7 @@ static bool is_current(struct context *ctx, const struct peer_facts *peer, const
 /* Tells whether a node has the primary's history. Its own monitor compares that only twice a minute. */
 static bool has_history(struct context *ctx, const struct peer_facts *peer, const struct peer_facts *primary)
 {
-	struct sql *its = NULL, *theirs = NULL;
+	struct sql *its = nullptr, *theirs = nullptr;
 	bool same = context_connect_peer(ctx, peer, clock_now_ms() + 3000, &its, &ctx->last) == SQL_OK &&
 		    context_connect_peer(ctx, primary, clock_now_ms() + 3000, &theirs, &ctx->last) == SQL_OK &&
 		    !marks_differ(ctx, its, theirs);
@@ -116,7 +116,7 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 static int clone_limit(struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *rate = str_printf("%llu", (unsigned long long)ctx->config.provision_rate);
-	return context_do(ctx, STATEMENT_CLONE_RATE, err, "rate", rate, NULL);
+	return context_do(ctx, STATEMENT_CLONE_RATE, err, "rate", rate, nullptr);
 }
 
 /* MySQL: this server has no data, and becomes the donor's. */
@@ -128,21 +128,21 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 	uint64_t answer_ms = ctx->answer_ms;
 	copy_progress(ctx, 0, "copies from %s", donor->name);
 	const char *tls = clone_tls_prepare(ctx, donor, err);
-	if (!tls || context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) ||
-	    clone_limit(ctx, err) || context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, NULL) ||
+	if (!tls || context_do(ctx, STATEMENT_STOP_REPLICATION, err, nullptr) || context_do(ctx, STATEMENT_AGENT_WRITES, err, nullptr) ||
+	    clone_limit(ctx, err) || context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, nullptr) ||
 	    store_write_durably(ctx, ctx->filling_marker, FILLING_CLONED, err))
 		return -1;
 	ctx->answer_ms = COPY_DEADLINE_MS;
 	uint64_t began_ms = clock_now_ms();
 	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_CLONE, err, "user", account->user, "host", donor->address, "port",
-					       port, "password", account->password, "tls", tls, NULL);
+					       port, "password", account->password, "tls", tls, nullptr);
 	unsigned int number = sql_errno(ctx->sql);
 	ctx->answer_ms = answer_ms;
 	context_disconnect(ctx);
 	/* 3707: it cannot restart itself, for we are its supervisor: it ends, and that is success. */
 	bool refused = outcome == SQL_REFUSED && number != 3707;
 	if (refused && clone_is_unfinished(ctx))
-		(void)store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, NULL); /* or else clone_judge() does */
+		(void)store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, nullptr); /* or else clone_judge() does */
 	else if (refused)
 		store_remove(ctx->filling_marker);
 	/* 3862 with 3634 inside: a server takes part in one copy at a time. */
@@ -210,7 +210,7 @@ static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, 
 
 int provision_foresee(const struct context *ctx, struct error *err)
 {
-	bool has_a_way = ctx->dialect->has_clone || copy_programs_find(ctx->dialect->from.flavour, NULL);
+	bool has_a_way = ctx->dialect->has_clone || copy_programs_find(ctx->dialect->from.flavour, nullptr);
 	return has_a_way || ctx->config.instance.clone_max < 2 ? 0 : dump_possible(ctx, err);
 }
 
@@ -303,16 +303,16 @@ static int fill(struct context *ctx, const struct facts *facts, const struct pee
 		store_remove(ctx->rebuilds_file);
 	if (rc == 0 && !forgotten) {
 		_cleanup_free_ char *cause =
-		    compared && !facts_outdated(facts) ? cause_of_divergence(ctx, facts, !str_empty(errant.missing), errant.held) : NULL;
+		    compared && !facts_outdated(facts) ? cause_of_divergence(ctx, facts, !str_empty(errant.missing), errant.held) : nullptr;
 		errant.cause = !cause && compared && (facts->mismatch || facts->gap) ? why_outdated(facts) : cause;
 		if (compared && !errant.cause)
 			errant.cause = facts->drift;
-		errant.damaged = facts->damage != NULL;
+		errant.damaged = facts->damage != nullptr;
 		if (errant.damaged)
 			errant.cause = CAUSE_DAMAGE;
 		if (!server_is_empty(facts) && facts->filling != TRI_YES)
 			errant.why.cause = errant.cause ? errant.cause : cause_without_divergence(facts, errant.foreign);
-		errant.why.rival = errant.hides_rows ? primary->name : NULL;
+		errant.why.rival = errant.hides_rows ? primary->name : nullptr;
 		store_remove(ctx->accept_file);
 		rc = fill_from(ctx, facts, primary, &errant, err);
 	}
@@ -326,7 +326,7 @@ void wish_forget(struct context *ctx, const struct facts *facts)
 {
 	_cleanup_free_ char *name = copy_attr_name(ctx, COPY_SIDE_WISH);
 	struct error err;
-	if (facts->fill_asked == TRI_YES && cluster_attr_set(name, NULL, ATTR_TRANSIENT, clock_now_ms() + 5000, &err))
+	if (facts->fill_asked == TRI_YES && cluster_attr_set(name, nullptr, ATTR_TRANSIENT, clock_now_ms() + 5000, &err))
 		log_warning("node attribute %s: %s", name, err.sentence);
 }
 
@@ -339,7 +339,7 @@ static void failure_note(struct context *ctx, const struct facts *facts, bool tr
 		failed = COPIES_MAX - 1;
 	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)failed, why->sentence),
 			    *remedy = str_printf("%u", why->remedy);
-	(void)store_write(ctx, ctx->remedy_file, remedy, NULL);
+	(void)store_write(ctx, ctx->remedy_file, remedy, nullptr);
 	if (store_write_durably(ctx, ctx->failures_file, text, &err))
 		log_warning("%s", err.sentence);
 	log_warning("provisioning: attempt %llu has failed", (unsigned long long)failed);
@@ -403,7 +403,7 @@ static int clone_abandon(struct context *ctx, const struct facts *facts, bool le
 
 int clone_judge(struct context *ctx, const struct facts *facts, struct error *err)
 {
-	_cleanup_free_ char *lost = NULL;
+	_cleanup_free_ char *lost = nullptr;
 	bool left_files = clone_is_unfinished(ctx);
 	/* A server that has crashed during CLONE removes the staged files at its start. */
 	if (left_files || (gtid_set_empty(facts->server.executed) && facts->server.user_data != TRI_YES))

@@ -39,8 +39,8 @@ struct copy_note {
 /* Returns the quoted text behind a label, or NULL. The caller frees. */
 static char *quoted_after(const char *line, const char *label)
 {
-	const char *at = line ? strstr(line, label) : NULL;
-	return at ? str_ndup(at + strlen(label), strcspn(at + strlen(label), "'")) : NULL;
+	const char *at = line ? strstr(line, label) : nullptr;
+	return at ? str_ndup(at + strlen(label), strcspn(at + strlen(label), "'")) : nullptr;
 }
 
 /* Tells whether the binary log has a transaction of another server_id that no applier has brought. */
@@ -64,12 +64,13 @@ static int position_amend(struct context *session, const char *line, struct copy
 	_cleanup_(sql_rows_clear) struct sql_rows source = {0}, origins = {0}, answer = {0};
 	_cleanup_free_ char *file = quoted_after(line, "filename '"), *offset = quoted_after(line, ", position '");
 	if (context_connect(session, clock_now_ms() + LOGIN_MS, err) != SQL_OK ||
-	    context_query(session, session->sql, STATEMENT_REPLICA_STATUS, &source, err, NULL) != SQL_OK ||
-	    context_query(session, session->sql, STATEMENT_COPY_ORIGINS, &origins, err, NULL) != SQL_OK)
+	    context_query(session, session->sql, STATEMENT_REPLICA_STATUS, &source, err, nullptr) != SQL_OK ||
+	    context_query(session, session->sql, STATEMENT_COPY_ORIGINS, &origins, err, nullptr) != SQL_OK)
 		return -1;
 	if (source.rows || !file || !offset || !has_foreign_writes(&origins))
 		return 0;
-	if (context_query(session, session->sql, STATEMENT_DUMP_POSITION, &answer, err, "file", file, "position", offset, NULL) != SQL_OK)
+	if (context_query(session, session->sql, STATEMENT_DUMP_POSITION, &answer, err, "file", file, "position", offset, nullptr) !=
+	    SQL_OK)
 		return -1;
 	struct gtid_set *logged = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&answer, 0, "found"));
 	if (!logged)
@@ -86,19 +87,19 @@ static int position_amend(struct context *session, const char *line, struct copy
 static int copy_note_read(const struct context *ctx, const char *notes, struct copy_note *ret, struct error *err)
 {
 	static const char *const names[] = {"xtrabackup_info", "mariadb_backup_info"};
-	_cleanup_free_ char *text = NULL;
-	for (size_t i = 0; !text && i < ARRAY_LENGTH(names); i++) {
+	_cleanup_free_ char *text = nullptr;
+	for (size_t i = 0; !text && i < countof(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", notes, names[i]);
 		if (file_read(path, BACKUP_END_MAX, &text, err))
 			return -1;
 	}
-	const char *line = text ? strstr(text, "binlog_pos = ") : NULL;
+	const char *line = text ? strstr(text, "binlog_pos = ") : nullptr;
 	_cleanup_free_ char *noted = quoted_after(line, "GTID of the last change '");
 	struct copy_note note = {.position = gtid_set_parse(ctx->dialect->from.flavour, noted ? noted : "")};
 	int rc = 0;
 	if (note.position && dialect_statement(ctx->dialect, STATEMENT_COPY_ORIGINS)) {
 		struct context session = *ctx;
-		session.sql = NULL;
+		session.sql = nullptr;
 		session.answer_ms = SEARCH_MS;
 		session.deadline_ms = UINT64_MAX;
 		rc = position_amend(&session, line, &note, err) ? error_wrap(err, "where the copy was taken is not known") : 0;
@@ -145,7 +146,7 @@ static int backup_watch(void *data, const struct proc *backup, struct error *err
 	struct sql_rows rows = {0};
 	struct error ignored;
 	uint64_t waiters = 0, now = clock_now_ms();
-	(void)note_set(held->ctx, NOTE_READING, "", NULL);
+	(void)note_set(held->ctx, NOTE_READING, "", nullptr);
 	if (proc_usage(backup, &usage, &ignored))
 		return 0;
 	if (!held->since_ms || usage.given_bytes - held->given > SAID_BYTES) {
@@ -155,7 +156,7 @@ static int backup_watch(void *data, const struct proc *backup, struct error *err
 	if (now - held->since_ms < STUCK_MS)
 		return 0;
 	if (context_connect(held->ctx, now + 3000, &ignored) == SQL_OK &&
-	    context_query(held->ctx, held->ctx->sql, STATEMENT_COPY_WAITERS, &rows, &ignored, "ms", held->patience, NULL) == SQL_OK &&
+	    context_query(held->ctx, held->ctx->sql, STATEMENT_COPY_WAITERS, &rows, &ignored, "ms", held->patience, nullptr) == SQL_OK &&
 	    rows.rows)
 		(void)parse_u64(sql_value(&rows, 0, "waiters"), 0, UINT64_MAX, &waiters);
 	sql_rows_clear(&rows);
@@ -184,7 +185,7 @@ static int position_append(void *data, int output, struct error *err)
 					   .gid = reading->gid};
 	int status = 0;
 	if (file_write_for(path, line, strlen(line), reading->uid, reading->gid, err) ||
-	    proc_help(&packer, clock_now_ms() + STUCK_MS, &status, NULL, NULL, err))
+	    proc_help(&packer, clock_now_ms() + STUCK_MS, &status, nullptr, nullptr, err))
 		return -1;
 	return status == 0 ? 0 : error_set(err, OCF_ERR_GENERIC, "%s cannot add the position to the copy", reading->programs->extract);
 }
@@ -195,7 +196,7 @@ static int stream_run(struct reading *reading, const struct proc_helper *writer,
 	const char *user = ctx->credentials.administration.user;
 	/* As root it would follow a link in the data directory to any file. But as the database's root only root comes in. */
 	_cleanup_free_ char *relayed =
-	    !user || str_equal(user, "root") ? str_printf("%s%d", note_path(ctx, NOTE_RELAY_PREFIX), (int)getpid()) : NULL;
+	    !user || str_equal(user, "root") ? str_printf("%s%d", note_path(ctx, NOTE_RELAY_PREFIX), (int)getpid()) : nullptr;
 	_cleanup_free_ char *socket = str_printf("--socket=%s", relayed ? relayed : ctx->config.socket),
 			    *data = str_printf("--datadir=%s", ctx->config.datadir), *target = str_printf("--target-dir=%s", ctx->run_dir),
 			    *extra = str_printf("--extra-lsndir=%s", reading->notes);
@@ -213,7 +214,7 @@ static int stream_run(struct reading *reading, const struct proc_helper *writer,
 			      target,
 			      parallel,
 			      extra,
-			      NULL};
+			      nullptr};
 	const struct proc_helper reader = {.argv = from,
 					   .input = -1,
 					   .uid = reading->uid,
@@ -227,7 +228,7 @@ static int stream_run(struct reading *reading, const struct proc_helper *writer,
 	note_remove(ctx, NOTE_READING);
 	if (relayed) {
 		close(relay);
-		(void)file_remove(relayed, NULL);
+		(void)file_remove(relayed, nullptr);
 	}
 	explicit_bzero(secret, strlen(secret));
 	free(secret);
@@ -240,7 +241,7 @@ struct gtid_set *files_read(struct context *ctx, const char *notes, const struct
 	struct reading reading = {
 	    .ctx = ctx, .programs = copy_programs_find(ctx->dialect->from.flavour, err), .notes = notes, .patience = patience};
 	if (!reading.programs || account_ids(ctx->config.user, ctx->config.group, &reading.uid, &reading.gid, err))
-		return NULL;
+		return nullptr;
 	if (store_remove_tree(notes, err) || dir_make(notes, 0700, reading.uid, reading.gid, err) || stream_run(&reading, writer, err))
 		gtid_set_freep(&reading.note.position);
 	return reading.note.position;

@@ -88,7 +88,7 @@ static void temporary_paths_add(struct launch *launch, const struct user_options
 	    {"log_tc", "/tc.log"},
 	};
 	path_option_add(launch, "tmpdir", launch->tmpdir, "");
-	for (size_t i = 0; i < ARRAY_LENGTH(paths); i++)
+	for (size_t i = 0; i < countof(paths); i++)
 		if (user_options_get(options, paths[i].name))
 			path_option_add(launch, paths[i].name, launch->tmpdir, paths[i].file);
 }
@@ -118,10 +118,10 @@ static int isolation_plan(const struct scratch_server *scratch, const char *home
 	launch->socket_dir = str_ndup(scratch->socket, (size_t)(basename(scratch->socket) - scratch->socket));
 	launch->keyring_config = str_printf("%s/" KEYRING_COPY ".cnf", home);
 	launch->isolation = (struct isolation){
-	    .writable = {scratch->dir, home, launch->socket_dir, path_exists(scratch->data) == PRESENCE_YES ? scratch->data : NULL},
+	    .writable = {scratch->dir, home, launch->socket_dir, path_exists(scratch->data) == PRESENCE_YES ? scratch->data : nullptr},
 	    .substitutes = {{scratch->ctx->config.socket, "/dev/null"},
-			    {keyring->settings ? keyring->config : NULL, launch->keyring_config},
-			    {keyring->local_manifest ? keyring->manifest : NULL, keyring->local_manifest}},
+			    {keyring->settings ? keyring->config : nullptr, launch->keyring_config},
+			    {keyring->local_manifest ? keyring->manifest : nullptr, keyring->local_manifest}},
 	    .network = keyring->remote};
 	launch->isolated = isolation_is_permitted();
 	if (launch->isolated)
@@ -159,7 +159,7 @@ static char **scratch_argv(const struct scratch_server *scratch, const struct us
 	config.pid = pid;
 	config.power_safe = false; /* it acknowledges nothing */
 	char **argv = server_argv(&config, ctx->dialect, options, LAUNCH_PLAIN);
-	for (size_t i = 0; i < ARRAY_LENGTH(always); i++)
+	for (size_t i = 0; i < countof(always); i++)
 		argv = argv_append(argv, always[i]);
 	/* The site's statements would change the copy, or start the event scheduler. */
 	if (user_options_get(options, "init_file"))
@@ -209,8 +209,8 @@ int scratch_server_run(const struct scratch_server *scratch, const char *const *
 					   .gid = scratch->gid,
 					   .watch = watch,
 					   .data = data,
-					   .isolation = launch.isolated ? &launch.isolation : NULL};
-	int status = 0, rc = proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, NULL, err);
+					   .isolation = launch.isolated ? &launch.isolation : nullptr};
+	int status = 0, rc = proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, nullptr, nullptr, err);
 	return rc || status == 0 ? rc : start_error(scratch, err);
 }
 
@@ -220,12 +220,12 @@ int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, g
 			    *socket = str_printf("%s/socket", dir), *log = str_printf("%s/error.log", dir),
 			    *binlog = str_printf("--log-bin=%s/binlog", dir), *index = str_printf("--log-bin-index=%s/binlog.index", dir);
 	const struct scratch_server scratch = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid};
-	const char *const options[] = {"--tc-heuristic-recover=ROLLBACK", binlog, index, "--innodb-fast-shutdown=1", NULL};
+	const char *const options[] = {"--tc-heuristic-recover=ROLLBACK", binlog, index, "--innodb-fast-shutdown=1", nullptr};
 	if (store_remove_tree(dir, err) || dir_make(dir, 0700, uid, gid, err))
 		return -1;
 	/* With a binary log the server exits after the rollback, and calls that an error. */
-	bool done = scratch_server_run(&scratch, options, NULL, NULL, err) == 0 || log_says(log, "init tc log");
-	(void)store_remove_tree(dir, NULL);
+	bool done = scratch_server_run(&scratch, options, nullptr, nullptr, err) == 0 || log_says(log, "init tc log");
+	(void)store_remove_tree(dir, nullptr);
 	return done ? 0 : -1;
 }
 
@@ -234,7 +234,7 @@ int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, g
 static int answer_await(const struct scratch_server *scratch, const struct proc *server, struct context *session, enum sql_outcome *ret,
 			struct error *err)
 {
-	session->sql = NULL;
+	session->sql = nullptr;
 	session->config.socket = scratch->socket;
 	for (; proc_state(server) != PROC_DEAD; clock_pause_ms(POLL_MS)) {
 		*ret = context_connect(session, clock_now_ms() + ANSWER_MS, err);
@@ -254,7 +254,7 @@ int scratch_server_launch(const struct scratch_server *scratch, struct error *er
 {
 	_cleanup_free_ char *log = str_printf("%s/error.log", scratch->dir), *marker = str_printf("%s/.server", scratch->dir);
 	_cleanup_(launch_clear) struct launch launch = {0};
-	if (launch_prepare(scratch, (const char *[]){"--skip-log-bin", "--transaction-read-only=ON", NULL}, &launch, err))
+	if (launch_prepare(scratch, (const char *[]){"--skip-log-bin", "--transaction-read-only=ON", nullptr}, &launch, err))
 		return -1;
 	const struct proc_server process = {.argv = launch.argv,
 					    .uid = scratch->uid,
@@ -264,7 +264,7 @@ int scratch_server_launch(const struct scratch_server *scratch, struct error *er
 					    .lock_fd = -1,
 					    .marker = marker,
 					    .scope = "systole-restored",
-					    .isolation = launch.isolated ? &launch.isolation : NULL};
+					    .isolation = launch.isolated ? &launch.isolation : nullptr};
 	struct context session = *scratch->ctx;
 	struct proc server;
 	enum sql_outcome outcome = SQL_UNKNOWN;

@@ -17,11 +17,11 @@ static bool peer_holds(struct context *ctx, const struct peer_facts *peer, const
 {
 	_cleanup_(sql_rows_clear) struct sql_rows state = {0}, status = {0};
 	struct error ignored;
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	if (peer->address && clock_left_ms(ctx->deadline_ms) &&
 	    context_connect_peer(ctx, peer, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK &&
-	    context_query(ctx, sql, STATEMENT_POSITION, &state, &ignored, NULL) == SQL_OK)
-		(void)context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &status, &ignored, NULL);
+	    context_query(ctx, sql, STATEMENT_POSITION, &state, &ignored, nullptr) == SQL_OK)
+		(void)context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &status, &ignored, nullptr);
 	sql_close(sql);
 	_cleanup_free_ char *text = gtid_set_position(logged);
 	_cleanup_gtid_ struct gtid_set *last = gtid_set_parse(gtid_set_flavour(logged), text),
@@ -41,7 +41,7 @@ static bool binlog_acknowledge(struct context *ctx, const struct peer_facts *pee
 	if (!file_size(path, &size) || size > UINT32_MAX)
 		return false;
 	_cleanup_gtid_ struct gtid_set *logged = executed_now(ctx, &ignored);
-	if (!logged || !peer_holds(ctx, peer, logged) || context_do(ctx, STATEMENT_AS_SEMISYNC_REPLICA, &ignored, NULL))
+	if (!logged || !peer_holds(ctx, peer, logged) || context_do(ctx, STATEMENT_AS_SEMISYNC_REPLICA, &ignored, nullptr))
 		return false;
 	if (sql_request_binlog(ctx->sql, strrchr(path, '/') + 1, (uint32_t)size, 0, clock_now_ms() + ANSWER_MS))
 		log_info("%s has the commits that wait: its lost acknowledgement was repeated", peer->name);
@@ -56,7 +56,7 @@ void acknowledgement_repeat(struct context *ctx, const struct facts *facts)
 	bool done = !ctx->sql || !dialect_statement(ctx->dialect, STATEMENT_AS_SEMISYNC_REPLICA);
 	ctx->answer_ms = ANSWER_MS;
 	for (size_t i = 0; !done && i < facts->peer_count; i++) {
-		char **paths = peer_may_acknowledge(facts, &facts->peers[i]) ? binlogs_listed(ctx, 1, false, &ignored) : NULL;
+		char **paths = peer_may_acknowledge(facts, &facts->peers[i]) ? binlogs_listed(ctx, 1, false, &ignored) : nullptr;
 		done = !ctx->sql || (paths && paths[0] && binlog_acknowledge(ctx, &facts->peers[i], paths[0]));
 		argv_free(paths);
 	}

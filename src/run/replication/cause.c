@@ -31,21 +31,21 @@ static char *first_errant(const char *path, const struct gtid_set *held)
 	struct binlog binlog = {0};
 	struct binlog_event event;
 	size_t at = 0;
-	if (file_map(path, &map, NULL))
-		return NULL;
+	if (file_map(path, &map, nullptr))
+		return nullptr;
 	while (at < map.size && binlog_next(&binlog, map.bytes, map.size, &at, &event) == BINLOG_WHOLE) {
-		_cleanup_free_ char *words = event_annotates(&event) ? NULL : event_summary(&event);
-		_cleanup_gtid_ struct gtid_set *gtid = words && !binlog.harmless ? binlog_gtid_set(&binlog.gtid) : NULL;
+		_cleanup_free_ char *words = event_annotates(&event) ? nullptr : event_summary(&event);
+		_cleanup_gtid_ struct gtid_set *gtid = words && !binlog.harmless ? binlog_gtid_set(&binlog.gtid) : nullptr;
 		if (gtid && !gtid_set_contains(held, gtid))
 			return str_printf("a write on this node (%.*s)", (int)summary_head_length(words), words);
 	}
-	return NULL;
+	return nullptr;
 }
 
 static char *errant_described(struct context *ctx, const struct gtid_set *held)
 {
 	struct error ignored;
-	char *cause = NULL, **paths = binlogs_listed(ctx, FILES_MAX, false, &ignored);
+	char *cause = nullptr, **paths = binlogs_listed(ctx, FILES_MAX, false, &ignored);
 	for (size_t i = 0; paths && paths[i] && !cause; i++)
 		cause = first_errant(paths[i], held);
 	argv_free(paths);
@@ -56,7 +56,7 @@ char *cause_of_divergence(struct context *ctx, const struct facts *facts, bool e
 {
 	const char *error = facts->server.applier_error;
 	if (!errant)
-		return error ? divergence_error_summary(error) : NULL;
+		return error ? divergence_error_summary(error) : nullptr;
 	_cleanup_free_ char *events = context_found(ctx, ctx->sql, STATEMENT_EVENTS_RUNNING);
 	if (events)
 		return str_printf("events run on this replica, because manage_events is false: %s", events);

@@ -46,7 +46,7 @@ static char *file_of(const char *prefix, const struct follower *follower)
 static int self_ask(const struct context *ctx, struct peer_facts *ret, struct error *err)
 {
 	struct context here = *ctx;
-	here.sql = NULL;
+	here.sql = nullptr;
 	if (context_connect(&here, clock_now_ms() + 3000, err) != SQL_OK)
 		return -1;
 	int rc = peer_ask(&here, here.sql, 0, ret, err);
@@ -90,7 +90,7 @@ static struct verdict look(struct context *ctx, struct error *err)
 static int start_again(const struct errand *errand, struct error *err)
 {
 	struct error ignored;
-	if (context_do(errand->ctx, STATEMENT_RESUME_REPLICATION, err, NULL))
+	if (context_do(errand->ctx, STATEMENT_RESUME_REPLICATION, err, nullptr))
 		return -1;
 	(void)file_remove(errand->stopped_file, &ignored);
 	return 0;
@@ -101,9 +101,9 @@ static int point_here(const struct errand *errand, struct error *err)
 	struct context *ctx = errand->ctx;
 	struct error ignored;
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)ctx->config.port);
-	if (store_write(ctx, errand->stopped_file, "", err) || context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL))
+	if (store_write(ctx, errand->stopped_file, "", err) || context_do(ctx, STATEMENT_STOP_REPLICATION, err, nullptr))
 		return -1;
-	bool moved = context_do(ctx, STATEMENT_MOVE_SOURCE, err, "host", config_address(&ctx->config), "port", port, NULL) == 0;
+	bool moved = context_do(ctx, STATEMENT_MOVE_SOURCE, err, "host", config_address(&ctx->config), "port", port, nullptr) == 0;
 	return start_again(errand, moved ? err : &ignored) || !moved ? -1 : 0;
 }
 
@@ -134,7 +134,7 @@ static int errand_main(void *data)
 	struct context *ctx = errand->ctx;
 	struct verdict verdict = {0};
 	struct error err = {0};
-	_cleanup_free_ char *file = file_of(ctx->follower_prefix, errand->follower), *text = NULL;
+	_cleanup_free_ char *file = file_of(ctx->follower_prefix, errand->follower), *text = nullptr;
 	ctx->detached = true;
 	ctx->deadline_ms = clock_now_ms() + 60000;
 	ctx->answer_ms = ANSWER_MS;
@@ -149,7 +149,7 @@ static int errand_main(void *data)
 /* In this state, and not long ago. reason: of the last time, "" when all was well. */
 static bool seen(const struct context *ctx, const struct follower *follower, const char *state, char **reason)
 {
-	_cleanup_free_ char *file = file_of(ctx->follower_prefix, follower), *text = NULL;
+	_cleanup_free_ char *file = file_of(ctx->follower_prefix, follower), *text = nullptr;
 	struct error ignored;
 	uint64_t age_ms;
 	if (!file_age_ms(file, &age_ms) || file_read(file, 1024, &text, &ignored) || !text || !str_starts(text, state))
@@ -178,10 +178,10 @@ static void send(struct context *ctx, const struct follower *follower, uint64_t 
 char *followers_tend(struct context *ctx, uint64_t epoch, bool well)
 {
 	_cleanup_free_ char *state = str_printf("%llu %s: ", (unsigned long long)epoch, well ? "well" : "degraded");
-	char *sentence = NULL;
+	char *sentence = nullptr;
 	for (size_t i = 0; i < ctx->config.followers.count; i++) {
 		const struct follower *follower = &ctx->config.followers.items[i];
-		_cleanup_free_ char *reason = NULL;
+		_cleanup_free_ char *reason = nullptr;
 		if (!seen(ctx, follower, state, &reason))
 			send(ctx, follower, epoch, state);
 		if (!str_empty(reason) && !sentence)

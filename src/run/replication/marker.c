@@ -39,7 +39,7 @@ static void sequence_skip(struct context *ctx, const struct facts *facts, bool u
 		return;
 	_cleanup_free_ char *next = str_printf("%llu", (unsigned long long)used + 1);
 	(void)context_as_root(ctx);
-	if (context_do(ctx, STATEMENT_SKIP_NUMBERS, &err, "number", next, NULL))
+	if (context_do(ctx, STATEMENT_SKIP_NUMBERS, &err, "number", next, nullptr))
 		log_warning("old GTIDs are being reused: %s", err.sentence);
 }
 
@@ -50,7 +50,7 @@ static char *promotion_prepare(struct context *ctx, const struct facts *facts, u
 	_cleanup_free_ char *why = str_printf("this node was promoted in epoch %llu without proof that it has the last commits of %.64s",
 					      (unsigned long long)epoch, facts_record(facts)->primary);
 	if (ctx->unproved && lost_writes_note(ctx, why, err))
-		return NULL;
+		return nullptr;
 	sequence_skip(ctx, facts, ctx->unproved);
 	return marker_reason(&facts->server, ctx->unproved);
 }
@@ -61,7 +61,8 @@ static enum sql_outcome mark_insert(struct context *ctx, uint64_t epoch, const c
 {
 	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)epoch);
 	return context_run(ctx, ctx->sql, second ? STATEMENT_MARK_PROMOTION : STATEMENT_MARK, err, "epoch", number, "node",
-			   ctx->config.instance.node, "reason", *reason ? reason : MARKER_PROMOTION, "second", second ? second : "", NULL);
+			   ctx->config.instance.node, "reason", *reason ? reason : MARKER_PROMOTION, "second", second ? second : "",
+			   nullptr);
 }
 
 /* Tells whether an unanswered marker may still be on its way to the server's own binary log. */
@@ -70,7 +71,7 @@ static bool marker_is_unlogged(struct context *ctx)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	bool runs = false;
 	if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, &ctx->last) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, NULL) != SQL_OK) {
+	    context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, nullptr) != SQL_OK) {
 		context_disconnect(ctx);
 		return true;
 	}
@@ -101,7 +102,7 @@ static void marker_await(struct context *ctx)
 int marker_write(struct context *ctx, const struct facts *facts, uint64_t epoch, const char *reason, struct error *err)
 {
 	struct error missed;
-	_cleanup_free_ char *second = *reason ? NULL : promotion_prepare(ctx, facts, epoch, err);
+	_cleanup_free_ char *second = *reason ? nullptr : promotion_prepare(ctx, facts, epoch, err);
 	if (!*reason && !second)
 		return -1;
 	uint64_t answer_ms = ctx->answer_ms;
@@ -109,11 +110,11 @@ int marker_write(struct context *ctx, const struct facts *facts, uint64_t epoch,
 	/* Where it waits for the disk, the next look is to know. */
 	if (facts->local_role == ROLE_PRIMARY)
 		disk_ask(ctx, false);
-	int rc = context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL);
+	int rc = context_do(ctx, STATEMENT_AGENT_WRITES, err, nullptr);
 	enum sql_outcome outcome = rc ? SQL_UNKNOWN : mark_insert(ctx, epoch, reason, second, &missed);
 	/* The first one of all has no table yet. One that was not answered waits for an acknowledgement, as all that followed would. */
 	if (outcome == SQL_REFUSED && marks_create(ctx, ownership_inherited(facts), &missed) == 0)
-		outcome = mark_insert(ctx, epoch, reason, NULL, &missed);
+		outcome = mark_insert(ctx, epoch, reason, nullptr, &missed);
 	ctx->marked = tri_of(outcome == SQL_OK && facts->server.source_on == TRI_YES);
 	ctx->answer_ms = answer_ms;
 	if (rc == 0 && outcome != SQL_OK) {

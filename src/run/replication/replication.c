@@ -48,7 +48,7 @@ static void *impatience_run(void *data)
 	struct impatience *impatience = data;
 	for (uint64_t ms = ANSWER_MS; !clock_posted_within(&impatience->over, ms); ms = ANSWER_AGAIN_MS)
 		(void)proc_end_connects(impatience->server, impatience->port);
-	return NULL;
+	return nullptr;
 }
 
 /* Stops the receiver, alone or with the applier. One that waits for a dead source's answer hears only then that it is to end: with MySQL
@@ -58,11 +58,11 @@ static int threads_stop(struct context *ctx, const struct facts *facts, enum sta
 	struct impatience impatience = {.server = &ctx->server, .port = (unsigned int)facts->server.source_port};
 	pthread_t thread;
 	sem_init(&impatience.over, 0, 0);
-	bool started = pthread_create(&thread, NULL, impatience_run, &impatience) == 0;
-	int rc = context_do(ctx, statement, err, NULL);
+	bool started = pthread_create(&thread, nullptr, impatience_run, &impatience) == 0;
+	int rc = context_do(ctx, statement, err, nullptr);
 	sem_post(&impatience.over);
 	if (started)
-		pthread_join(thread, NULL);
+		pthread_join(thread, nullptr);
 	sem_destroy(&impatience.over);
 	return rc;
 }
@@ -74,13 +74,13 @@ static int applier_kill(struct context *ctx, struct error *err)
 	struct sql_rows rows = {0};
 	context_disconnect(ctx); /* the statement that stops it still waits there */
 	if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, err) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_APPLIER, &rows, err, NULL) != SQL_OK)
+	    context_query(ctx, ctx->sql, STATEMENT_APPLIER, &rows, err, nullptr) != SQL_OK)
 		return -1;
-	const char *id = rows.rows ? sql_value(&rows, 0, "id") : NULL;
+	const char *id = rows.rows ? sql_value(&rows, 0, "id") : nullptr;
 	int rc = 0;
 	if (id && strspn(id, "0123456789") == strlen(id)) {
 		log_warning("the applier waits for the rest of a transaction, and is killed");
-		rc = context_do(ctx, STATEMENT_KILL_SESSION, err, "id", id, NULL);
+		rc = context_do(ctx, STATEMENT_KILL_SESSION, err, "id", id, nullptr);
 	}
 	sql_rows_clear(&rows);
 	return rc;
@@ -117,7 +117,7 @@ int replication_start_applier(struct context *ctx, const struct facts *facts, st
 		log_warning("the end of the relay log was not checked: %s", ctx->last.sentence);
 	if (drops && relay_apply(ctx, facts->server.executed, err))
 		return -1;
-	return context_do(ctx, STATEMENT_START_APPLIER, err, NULL);
+	return context_do(ctx, STATEMENT_START_APPLIER, err, nullptr);
 }
 
 /* MariaDB replicates from gtid_slave_pos, which a former primary has never moved. What was under way when the applier was stopped counts.
@@ -134,13 +134,13 @@ static int position_set(struct context *ctx, const struct facts *facts, struct e
 	if (sequence_own(now.executed, &now) > sequence_own(facts->server.executed, &now))
 		return error_set(err, OCF_ERR_GENERIC, "this server has just logged a transaction of its own: it is compared again");
 	_cleanup_free_ char *position = gtid_set_position(now.executed);
-	return context_do(ctx, STATEMENT_SET_POSITION, err, "set", position ? position : "", NULL);
+	return context_do(ctx, STATEMENT_SET_POSITION, err, "set", position ? position : "", nullptr);
 }
 
 /* The receiver tries one password only. */
 static const struct account *account_for(struct context *ctx, const struct peer_facts *peer)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error ignored;
 	if (context_account(ctx, peer)->other && context_connect_peer(ctx, peer, clock_now_ms() + ctx->answer_ms, &sql, &ignored) == SQL_OK)
 		sql_close(sql);
@@ -156,12 +156,12 @@ static int replicate(struct context *ctx, const struct facts *facts, const struc
 			    *delay = str_printf("%llu", (unsigned long long)delay_s);
 	_cleanup_(tls_files_clear) struct tls_files tls = tls_files_of(&ctx->config, tls_mode_to(ctx, peer));
 	if (context_do(ctx, STATEMENT_SET_SOURCE, err, "host", peer->address, "port", port, "user", account->user, "password",
-		       account->password, TLS_ARGUMENTS(tls), "delay", delay, NULL))
+		       account->password, TLS_ARGUMENTS(tls), "delay", delay, nullptr))
 		return -1;
 	tls_receiver_note(ctx, peer);
 	if (facts->server.has_source == TRI_NO && dialect_statement(ctx->dialect, STATEMENT_CLEAR_FILTERS))
-		(void)context_run(ctx, ctx->sql, STATEMENT_CLEAR_FILTERS, &(struct error){0}, NULL);
-	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, NULL);
+		(void)context_run(ctx, ctx->sql, STATEMENT_CLEAR_FILTERS, &(struct error){0}, nullptr);
+	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, nullptr);
 }
 
 #define GAPS_MS 5000
@@ -171,7 +171,7 @@ static int replicate_without_gaps(struct context *ctx, const struct facts *facts
 				  struct error *err)
 {
 	uint64_t end_ms = clock_now_ms() + GAPS_MS;
-	if (context_do(ctx, STATEMENT_CLOSE_GAPS, err, NULL))
+	if (context_do(ctx, STATEMENT_CLOSE_GAPS, err, nullptr))
 		return -1;
 	for (; replicate(ctx, facts, peer, delay_s, err); clock_pause_ms(ANSWER_MS))
 		if (clock_left_ms(end_ms) == 0)
@@ -192,7 +192,7 @@ static int replicate_anyhow(struct context *ctx, const struct facts *facts, cons
 	if (number != 1201 && number != 1872)
 		return -1;
 	log_warning("its relay log cannot be read, and is dropped: %s", err->sentence);
-	return context_do(ctx, STATEMENT_FORGET_SOURCE, err, NULL) || replicate(ctx, facts, peer, delay_s, err) ? -1 : 0;
+	return context_do(ctx, STATEMENT_FORGET_SOURCE, err, nullptr) || replicate(ctx, facts, peer, delay_s, err) ? -1 : 0;
 }
 
 /* Nobody at the other site waits for this node, and at home it counts again. Else the monitor sees to it. */
@@ -202,7 +202,7 @@ static int semisync_for(struct context *ctx, const struct facts *facts, const st
 	enum tri wrong = elsewhere ? TRI_YES : TRI_NO;
 	if (facts->server.replica_on != wrong || (!elsewhere && facts->source))
 		return 0;
-	return context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", elsewhere ? "OFF" : "ON", NULL);
+	return context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", elsewhere ? "OFF" : "ON", nullptr);
 }
 
 /* To follow another node MySQL's receiver alone need be stopped, which takes a tenth of the time: a promotion waits for this. */
@@ -221,10 +221,10 @@ static int receiver_move(struct context *ctx, const struct facts *facts, const s
 	_cleanup_(tls_files_clear) struct tls_files tls = tls_files_of(&ctx->config, tls_mode_to(ctx, peer));
 	if ((facts->server.receiver != THREAD_STOPPED && replication_stop_receiver(ctx, facts, err)) ||
 	    semisync_for(ctx, facts, peer, err) ||
-	    context_do(ctx, STATEMENT_SET_RECEIVER, err, "host", peer->address, "port", port, TLS_ARGUMENTS(tls), NULL))
+	    context_do(ctx, STATEMENT_SET_RECEIVER, err, "host", peer->address, "port", port, TLS_ARGUMENTS(tls), nullptr))
 		return -1;
 	tls_receiver_note(ctx, peer);
-	return context_do(ctx, STATEMENT_START_RECEIVER, err, "user", account->user, "password", account->password, NULL);
+	return context_do(ctx, STATEMENT_START_RECEIVER, err, "user", account->user, "password", account->password, nullptr);
 }
 
 static int replication_move(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, uint64_t delay_s,
@@ -235,11 +235,11 @@ static int replication_move(struct context *ctx, const struct facts *facts, cons
 	if (forgets && amnesia_note(ctx, AMNESIA_POWER, facts->promised > peer->epoch ? facts->promised : peer->epoch, err))
 		return -1;
 	if (receiver_may_resume(facts, peer)) /* it keeps the relay log, unless the applier has just stopped */
-		return context_do(ctx, STATEMENT_RESUME_REPLICATION, err, NULL);
+		return context_do(ctx, STATEMENT_RESUME_REPLICATION, err, nullptr);
 	if (facts->server.has_source == TRI_YES && replication_stop(ctx, facts, err))
 		return -1;
 	/* A replica whose source side is on would wait for acknowledgements of what it applies. */
-	if (facts->server.source_on != TRI_NO && context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL))
+	if (facts->server.source_on != TRI_NO && context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, nullptr))
 		return -1;
 	if (position_set(ctx, facts, err))
 		return -1;
@@ -276,7 +276,7 @@ int replication_follow(struct context *ctx, const struct facts *facts, const cha
 
 int replication_prepare_target(struct context *ctx, struct error *err)
 {
-	return !ctx->sql || context_do(ctx, STATEMENT_ROTATE_BINLOG, err, NULL) || note_set(ctx, NOTE_ROTATED, "", err) ? -1 : 0;
+	return !ctx->sql || context_do(ctx, STATEMENT_ROTATE_BINLOG, err, nullptr) || note_set(ctx, NOTE_ROTATED, "", err) ? -1 : 0;
 }
 
 bool replication_is_target(const struct context *ctx)
@@ -290,9 +290,9 @@ int replication_forget(struct context *ctx, const struct facts *facts, struct er
 {
 	struct error why;
 	bool damaged = facts->server.applier_error; /* then nobody attaches: it is to fetch its relay log again */
-	if (!damaged && !replication_is_target(ctx) && context_do(ctx, STATEMENT_ROTATE_BINLOG, &why, NULL))
+	if (!damaged && !replication_is_target(ctx) && context_do(ctx, STATEMENT_ROTATE_BINLOG, &why, nullptr))
 		log_warning("the binary log is not continued in a new file: %s", why.sentence);
-	return replication_stop(ctx, facts, err) || context_do(ctx, STATEMENT_FORGET_SOURCE, err, NULL) ? -1 : 0;
+	return replication_stop(ctx, facts, err) || context_do(ctx, STATEMENT_FORGET_SOURCE, err, nullptr) ? -1 : 0;
 }
 
 int replication_acknowledge(struct context *ctx, const struct facts *facts, struct error *err)
@@ -301,10 +301,10 @@ int replication_acknowledge(struct context *ctx, const struct facts *facts, stru
 	/* A receiver that runs has told its source whether it acknowledges: it never runs with another setting than that. */
 	bool runs = facts->server.has_source == TRI_YES && facts->server.receiver != THREAD_STOPPED;
 	if ((runs && replication_stop_receiver(ctx, facts, err)) ||
-	    context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", on ? "ON" : "OFF", NULL))
+	    context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", on ? "ON" : "OFF", nullptr))
 		return -1;
 	const struct account *account = facts_on_site(facts) ? context_account(ctx, &facts->site) : &ctx->credentials.replication;
 	if (!runs)
 		return 0;
-	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, NULL);
+	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, nullptr);
 }

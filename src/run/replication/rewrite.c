@@ -27,7 +27,7 @@ static void replicas_cut(struct context *ctx)
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
-	(void)context_query(ctx, ctx->sql, STATEMENT_DUMPS, &rows, &ignored, NULL);
+	(void)context_query(ctx, ctx->sql, STATEMENT_DUMPS, &rows, &ignored, nullptr);
 	for (size_t i = 0; i < rows.rows; i++)
 		session_cut(ctx, &rows, i);
 	sql_rows_clear(&rows);
@@ -37,8 +37,8 @@ static void replicas_cut(struct context *ctx)
 static bool xa_may_be_prepared(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	bool known = context_query(ctx, ctx->sql, STATEMENT_XA_PREPARED, &rows, &ctx->last, NULL) == SQL_OK ||
-		     context_query(ctx, ctx->sql, STATEMENT_XA_DETACHED, &rows, &ctx->last, NULL) == SQL_OK;
+	bool known = context_query(ctx, ctx->sql, STATEMENT_XA_PREPARED, &rows, &ctx->last, nullptr) == SQL_OK ||
+		     context_query(ctx, ctx->sql, STATEMENT_XA_DETACHED, &rows, &ctx->last, nullptr) == SQL_OK;
 	return !known || rows.rows > 0;
 }
 
@@ -65,7 +65,7 @@ static void old_gtids_keep(struct context *ctx, const struct facts *facts)
 	enum sql_outcome outcome = SQL_REFUSED;
 	for (uint64_t ahead = 1; outcome == SQL_REFUSED && ahead < UNSEEN_MAX; ahead *= 2) {
 		_cleanup_free_ char *first = str_printf("%llu", (unsigned long long)used + ahead);
-		outcome = context_run(ctx, ctx->sql, STATEMENT_SKIP_GTIDS, &err, "set", set, "first", first, "number", last, NULL);
+		outcome = context_run(ctx, ctx->sql, STATEMENT_SKIP_GTIDS, &err, "set", set, "first", first, "number", last, nullptr);
 	}
 	if (outcome == SQL_OK)
 		log_warning("the old GTIDs were added to gtid_purged, because a prepared XA transaction has one of them");
@@ -82,11 +82,11 @@ static void history_resume(struct context *ctx, const struct facts *facts)
 	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)sequence_own(before, &facts->server) + UNSEEN_MAX),
 			    *epoch = str_printf("%llu", (unsigned long long)facts->primary_epoch);
 	if (dialect_statement(ctx->dialect, STATEMENT_SKIP_NUMBERS) &&
-	    context_do(ctx, STATEMENT_SKIP_NUMBERS, &err, "number", number, NULL))
+	    context_do(ctx, STATEMENT_SKIP_NUMBERS, &err, "number", number, nullptr))
 		log_warning("old GTIDs are being reused: %s", err.sentence);
 	ctx->answer_ms = ROW_MS;
 	(void)context_do(ctx, STATEMENT_MARK, &err, "epoch", epoch, "node", ctx->config.instance.node, "reason",
-			 rewrite_cause(REWRITE_BACK), NULL);
+			 rewrite_cause(REWRITE_BACK), nullptr);
 	ctx->answer_ms = answer_ms;
 }
 

@@ -73,11 +73,11 @@ static void result_store(struct context *ctx, const struct facts *facts)
 	const struct watch_result before = result_before(ctx, facts->local_role);
 	const struct watch_result result = decide_watch(&ctx->config, facts, &before, clock_now_ms());
 	if (result.reads == TRI_UNKNOWN) {
-		(void)note_set(ctx, NOTE_WATCH_FAILURE, ctx->last.sentence, NULL);
+		(void)note_set(ctx, NOTE_WATCH_FAILURE, ctx->last.sentence, nullptr);
 		return;
 	}
 	_cleanup_free_ char *text = watch_result_format(&result);
-	(void)note_set(ctx, NOTE_WATCH, text, NULL);
+	(void)note_set(ctx, NOTE_WATCH, text, nullptr);
 	note_remove(ctx, NOTE_WATCH_FAILURE);
 }
 
@@ -99,7 +99,7 @@ static void server_look(void *data)
 	struct local_state local;
 	worker_enter(ctx, WORKER_WATCH);
 	/* The syncer works on the server's disk. This process may outlive it, and must not keep that disk from being unmounted. */
-	if (chdir("/") || local_read(ctx, &local, NULL))
+	if (chdir("/") || local_read(ctx, &local, nullptr))
 		return;
 	ctx->config.max_lag_ms = parameters_max_lag_ms(ctx);
 	_cleanup_(facts_clear) struct facts facts = {.local_role = local.role, .primary_epoch = local.primary_epoch, .worker = TRI_NO};
@@ -117,7 +117,7 @@ void server_watch(struct context *ctx, pid_t *child)
 {
 	struct local_state local;
 	bool busy = proc_later_runs(child);
-	if (busy || note_age_ms(ctx, NOTE_TELLER) < FILTER_MS || worker_runs(ctx, WORKER_RECOVERY) || local_read(ctx, &local, NULL))
+	if (busy || note_age_ms(ctx, NOTE_TELLER) < FILTER_MS || worker_runs(ctx, WORKER_RECOVERY) || local_read(ctx, &local, nullptr))
 		return;
 	bool primary_is_due = local.role == ROLE_PRIMARY && monitors_overdue_ms(ctx, ROLE_PRIMARY) >= MONITORS_LATE_MS;
 	if (primary_is_due || local.role == ROLE_REPLICA)

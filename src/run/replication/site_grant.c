@@ -38,8 +38,8 @@ static int ticket_read(const struct context *ctx, char **ret_element, struct err
 static char *attribute_of(const char *element, const char *name)
 {
 	_cleanup_free_ char *head = str_printf(" %s=\"", name);
-	const char *at = element ? strstr(element, head) : NULL;
-	return at ? str_ndup(at + strlen(head), strcspn(at + strlen(head), "\"")) : NULL;
+	const char *at = element ? strstr(element, head) : nullptr;
+	return at ? str_ndup(at + strlen(head), strcspn(at + strlen(head), "\"")) : nullptr;
 }
 
 static uint64_t epoch_of(const struct context *ctx, const char *element)
@@ -51,7 +51,7 @@ static uint64_t epoch_of(const struct context *ctx, const char *element)
 
 int site_grant_epoch(const struct context *ctx, uint64_t *ret_epoch, struct error *err)
 {
-	_cleanup_free_ char *element = NULL;
+	_cleanup_free_ char *element = nullptr;
 	if (ticket_read(ctx, &element, err))
 		return -1;
 	*ret_epoch = epoch_of(ctx, element);
@@ -60,7 +60,7 @@ int site_grant_epoch(const struct context *ctx, uint64_t *ret_epoch, struct erro
 
 bool site_grant_may_be_new(const struct context *ctx)
 {
-	_cleanup_free_ char *element = NULL;
+	_cleanup_free_ char *element = nullptr;
 	struct error ignored;
 	if (ticket_read(ctx, &element, &ignored))
 		return true;
@@ -70,7 +70,7 @@ bool site_grant_may_be_new(const struct context *ctx)
 
 int site_grant_record(const struct context *ctx, uint64_t epoch, struct error *err)
 {
-	_cleanup_free_ char *element = NULL, *output = NULL;
+	_cleanup_free_ char *element = nullptr, *output = nullptr;
 	if (ticket_read(ctx, &element, err))
 		return -1;
 	_cleanup_free_ char *id = attribute_of(element, "id"), *granted = attribute_of(element, "last-granted");
@@ -87,7 +87,7 @@ char *site_grant_absent(const struct context *ctx)
 {
 	const char *name = ctx->config.instance.resource;
 	struct error ignored;
-	_cleanup_free_ char *groups = NULL, *pair = NULL,
+	_cleanup_free_ char *groups = nullptr, *pair = nullptr,
 			    *xpath = str_printf(MAY_DECIDE "[" CONSTRAINT "][not(" TICKET_STATE
 							   "[@granted != 'false' or @owner or @expires])]" RESOURCE
 							   "/meta_attributes/nvpair[@name = '" OTHER_NODES "']",
@@ -95,14 +95,14 @@ char *site_grant_absent(const struct context *ctx)
 	/* The lock comes first: a command that has ended has left its grant in the CIB. */
 	if (tool_run(WORDS("corosync-cpgtool", "-d", "|"), &groups, &ignored) || strstr(groups, "\n" CLUSTER_LOCK " site ") ||
 	    tool_run(WORDS("cibadmin", "--query", "--xpath", xpath), &pair, &ignored))
-		return NULL;
+		return nullptr;
 	return attribute_of(pair, "value");
 }
 
 int site_grant_restore(const struct context *ctx, struct error *err)
 {
 	const char *name = ctx->config.instance.resource;
-	_cleanup_free_ char *constraint = NULL,
+	_cleanup_free_ char *constraint = nullptr,
 			    *forgotten = str_printf(CONSTRAINT "[" MAY_DECIDE "][not(" TICKET_STATE "/@granted)]", name, name);
 	if (tool_run(WORDS("cibadmin", "--query", "--xpath", forgotten), &constraint, err))
 		return -1;
@@ -115,7 +115,7 @@ int site_grant_restore(const struct context *ctx, struct error *err)
 			    *undecided = str_printf(TICKET_STATE "[not(@granted)]", name),
 			    *granted = str_printf("<ticket_state id=\"%s\" granted=\"true\" last-granted=\"%llu\"/>", ticket,
 						  (unsigned long long)clock_wall_s());
-	if (tool_run(WORDS("cibadmin", "--modify", "--scope", "status", "--xml-text", blank), NULL, err))
+	if (tool_run(WORDS("cibadmin", "--modify", "--scope", "status", "--xml-text", blank), nullptr, err))
 		return -1;
-	return tool_run(WORDS("cibadmin", "--replace", "--xpath", undecided, "--xml-text", granted), NULL, err);
+	return tool_run(WORDS("cibadmin", "--replace", "--xpath", undecided, "--xml-text", granted), nullptr, err);
 }

@@ -49,8 +49,8 @@ static void standby_confirm(struct context *ctx, const struct facts *facts, stru
 	if (!still_absent || !server_answers(ctx, ctx->sql, &own) || !server_answers(ctx, sql, &other) ||
 	    !site_is_standby_of(&ctx->config, facts, &own, &other))
 		return;
-	if (context_run(ctx, sql, STATEMENT_COPY_SESSION, &ctx->last, NULL) == SQL_OK &&
-	    context_query(ctx, sql, STATEMENT_STANDBY_LOCK, &rows, &ctx->last, NULL) == SQL_OK &&
+	if (context_run(ctx, sql, STATEMENT_COPY_SESSION, &ctx->last, nullptr) == SQL_OK &&
+	    context_query(ctx, sql, STATEMENT_STANDBY_LOCK, &rows, &ctx->last, nullptr) == SQL_OK &&
 	    str_equal(sql_value(&rows, 0, "taken"), "1"))
 		clock_pause_ms(CONFIRM_MS);
 }
@@ -58,10 +58,10 @@ static void standby_confirm(struct context *ctx, const struct facts *facts, stru
 static void confirmation_give(struct context *ctx, const struct facts *facts)
 {
 	_cleanup_free_ char *hosts = site_grant_absent(ctx);
-	char *rest = NULL;
-	for (char *host = hosts ? strtok_r(hosts, " ", &rest) : NULL; host; host = strtok_r(NULL, " ", &rest)) {
+	char *rest = nullptr;
+	for (char *host = hosts ? strtok_r(hosts, " ", &rest) : nullptr; host; host = strtok_r(nullptr, " ", &rest)) {
 		const struct peer_facts other = {.name = (char *)SITE_NAME, .address = host, .port = ctx->config.other_site.port};
-		struct sql *sql = NULL;
+		struct sql *sql = nullptr;
 		ctx->deadline_ms = clock_now_ms() + ASK_MS;
 		if (context_connect_peer(ctx, &other, clock_now_ms() + CONNECT_MS, &sql, &ctx->last) == SQL_OK)
 			standby_confirm(ctx, facts, sql);
@@ -72,7 +72,7 @@ static void confirmation_give(struct context *ctx, const struct facts *facts)
 static void confirmation_take(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows holder = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_STANDBY_HOLDER, &holder, &ctx->last, NULL) != SQL_OK || !holder.rows ||
+	if (context_query(ctx, ctx->sql, STATEMENT_STANDBY_HOLDER, &holder, &ctx->last, nullptr) != SQL_OK || !holder.rows ||
 	    !str_equal(sql_value(&holder, 0, "user"), ctx->credentials.site.user))
 		return;
 	if (site_grant_restore(ctx, &ctx->last))

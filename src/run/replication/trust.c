@@ -22,7 +22,7 @@ void trust_raise(struct context *ctx)
 	if (!off)
 		return;
 	if (note_set(ctx, NOTE_TRUST, "", &err) == 0)
-		outcome = context_run(ctx, ctx->sql, STATEMENT_SET_VARIABLE, &err, "name", TRUST_VARIABLE, "value", "ON", NULL);
+		outcome = context_run(ctx, ctx->sql, STATEMENT_SET_VARIABLE, &err, "name", TRUST_VARIABLE, "value", "ON", nullptr);
 	if (outcome == SQL_REFUSED || outcome == SQL_DENIED)
 		note_remove(ctx, NOTE_TRUST);
 	if (outcome != SQL_OK)
@@ -33,7 +33,7 @@ void trust_raise(struct context *ctx)
 static char *value_configured(struct context *ctx)
 {
 	_cleanup_(user_options_clear) struct user_options options = {0};
-	_cleanup_free_ char *path = str_printf("%s/mysqld-auto.cnf", ctx->config.datadir), *persisted = NULL;
+	_cleanup_free_ char *path = str_printf("%s/mysqld-auto.cnf", ctx->config.datadir), *persisted = nullptr;
 	const struct sysvars *promoted = &ctx->config.promoted_sysvars;
 	struct error ignored;
 	for (size_t i = 0; i < promoted->count; i++)
@@ -61,7 +61,8 @@ bool trust_is_temporary(struct context *ctx)
 
 int trust_restore(struct context *ctx, struct error *err)
 {
-	int rc = trust_is_temporary(ctx) ? context_do(ctx, STATEMENT_SET_VARIABLE, err, "name", TRUST_VARIABLE, "value", "OFF", NULL) : 0;
+	int rc =
+	    trust_is_temporary(ctx) ? context_do(ctx, STATEMENT_SET_VARIABLE, err, "name", TRUST_VARIABLE, "value", "OFF", nullptr) : 0;
 	if (rc)
 		return rc;
 	note_remove(ctx, NOTE_TRUST);

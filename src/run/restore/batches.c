@@ -86,7 +86,7 @@ static void interruptions_hold(bool holds)
 	sigaddset(&signals, SIGINT);
 	sigaddset(&signals, SIGTERM);
 	sigaddset(&signals, SIGHUP);
-	sigprocmask(holds ? SIG_BLOCK : SIG_UNBLOCK, &signals, NULL);
+	sigprocmask(holds ? SIG_BLOCK : SIG_UNBLOCK, &signals, nullptr);
 }
 
 static void progress_show(const struct feed *feed)
@@ -315,11 +315,10 @@ static int transaction_take(const struct opened_piece *piece, bool begins, const
 /* --- The whole --- */
 
 /* Notes the transaction that the applier's error names, or else the first that is not applied. */
-static int obstacle_find(const struct opened_piece *piece, bool begins, const struct file_map *transaction, void *data, struct error *err)
+static int obstacle_find(const struct opened_piece *piece, bool, const struct file_map *, void *data, struct error *)
 {
 	struct feed *feed = data;
 	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&piece->binlog.gtid);
-	(void)begins, (void)transaction, (void)err;
 	if (feed->failed ? gtid_set_compare(feed->failed, one) != GTID_EQUAL : gtid_set_reaches(feed->executed, one))
 		return 0;
 	obstacle_describe(piece, &feed->replay->result.obstacle);
@@ -388,13 +387,13 @@ static int feed_begin(struct feed *feed, struct error *err)
 	feed->recovers = recovers;
 	feed->started = replay->checkpoint.cursor.position;
 	if (position_find(feed, err) || omitting_begin(&feed->omitting, session, &replay->without, err) ||
-	    joining_begin(&feed->joining, session, err) || context_do(session, STATEMENT_FORGET_SOURCE, err, NULL))
+	    joining_begin(&feed->joining, session, err) || context_do(session, STATEMENT_FORGET_SOURCE, err, nullptr))
 		return -1;
 	if (feed->started) {
 		feed->omitting.selection = replay->checkpoint.selection;
 		replay->checkpoint.selection = (struct selection){0};
 	}
-	if (replay->wanted && feed->all && omitting_select(&feed->omitting, session, feed->started ? NULL : replay->wanted, err))
+	if (replay->wanted && feed->all && omitting_select(&feed->omitting, session, feed->started ? nullptr : replay->wanted, err))
 		return -1;
 	return replay->checkpoint.pending.first ? 0 : checkpoint_take(feed, (struct relay_span){0}, err);
 }
@@ -407,7 +406,7 @@ static int feed_run(struct feed *feed, struct error *err)
 	if (replay->checkpoint.pending.first && pending_apply(feed, replay->checkpoint.pending, err))
 		return -1;
 	if (plan_read(replay->plan, &feed->read, transaction_take, feed, err)) {
-		if (feed->aborted || storage_check(NULL))
+		if (feed->aborted || storage_check(nullptr))
 			return -1;
 		damage = *err;
 	}
@@ -415,7 +414,7 @@ static int feed_run(struct feed *feed, struct error *err)
 		return -1;
 	/* A later run may go further, and need them. */
 	if (feed->temporaries.count)
-		replay->name = NULL;
+		replay->name = nullptr;
 	if (staged_hand_over(feed, err) || running_finish(feed, err) || overrun_check(feed, err))
 		return -1;
 	if (applier_position_set(feed->session, feed->applied.position, err))
@@ -436,7 +435,7 @@ int batches_apply(struct replay *replay, const struct scratch_server *scratch, s
 	int rc = feed_run(&feed, err);
 	if (rc && result->needs_all && !feed.started) {
 		*result = (struct replay_result){.measure = result->measure};
-		replay->wanted = NULL;
+		replay->wanted = nullptr;
 		return batches_apply(replay, scratch, session, ret_failure, err);
 	}
 	if (rc && feed.failure.code)

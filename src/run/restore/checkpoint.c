@@ -13,7 +13,7 @@
 static int schema_sum(const char *dir, uint32_t *sum)
 {
 	_cleanup_(names_clear) struct names files = {0};
-	if (dir_list(dir, &files, NULL))
+	if (dir_list(dir, &files, nullptr))
 		return -1;
 	for (size_t i = 0; i < files.count; i++) {
 		if (fnmatch("*.@(ibd|frm)", files.items[i], FNM_EXTMATCH) == 0)
@@ -30,7 +30,7 @@ static int other_engines_sum(const char *home, uint32_t *sum)
 {
 	_cleanup_free_ char *data = str_printf("%s/" SCRATCH_DATA, home);
 	_cleanup_(names_clear) struct names names = {0};
-	int rc = dir_list(data, &names, NULL);
+	int rc = dir_list(data, &names, nullptr);
 	for (size_t i = 0; i < names.count && rc == 0; i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", data, names.items[i]);
 		bool own = *names.items[i] == '#' || str_equal(names.items[i], "mysql"); /* the server's */
@@ -44,11 +44,11 @@ static int other_engines_sum(const char *home, uint32_t *sum)
 /* Returns the lines that tie a checkpoint to its restore, its data and this boot; NULL if one is unknown. The caller frees. */
 static char *heading_make(const char *home, const char *name)
 {
-	_cleanup_free_ char *heart = str_printf("%s/" SCRATCH_DATA "/" DATADIR_HEART, home), *data = path_identity(heart), *boot = NULL;
-	(void)file_read("/proc/sys/kernel/random/boot_id", 64, &boot, NULL);
+	_cleanup_free_ char *heart = str_printf("%s/" SCRATCH_DATA "/" DATADIR_HEART, home), *data = path_identity(heart), *boot = nullptr;
+	(void)file_read("/proc/sys/kernel/random/boot_id", 64, &boot, nullptr);
 	uint32_t sum = 0;
 	if (!boot || other_engines_sum(home, &sum))
-		return NULL;
+		return nullptr;
 	return str_printf("systole-checkpoint=2\n%s\n%s %08x\n%s", name, data, sum, boot);
 }
 
@@ -67,9 +67,9 @@ int checkpoint_write(const char *home, const char *name, const struct checkpoint
 
 struct checkpoint checkpoint_read(const char *home, const char *name, enum gtid_flavour flavour)
 {
-	_cleanup_free_ char *path = str_printf(CHECKPOINT, home), *heading = heading_make(home, name), *text = NULL;
+	_cleanup_free_ char *path = str_printf(CHECKPOINT, home), *heading = heading_make(home, name), *text = nullptr;
 	_cleanup_(fields_clear) struct fields fields = {0};
-	(void)file_read_secret(path, FIELDS_LINE_MAX, &text, NULL);
+	(void)file_read_secret(path, FIELDS_LINE_MAX, &text, nullptr);
 	bool parsed = heading && str_starts(text, heading) && fields_parse(text + strlen(heading), &fields);
 	if (!parsed || !fields_get(&fields, "skipped"))
 		return (struct checkpoint){0};

@@ -66,7 +66,7 @@ static int deflated_expand(struct binlog_event plain, const uint8_t *at, event_v
 int event_expand(const struct binlog_event *event, event_visit *visit, void *data, struct error *err)
 {
 	struct binlog_event plain = *event;
-	const char *text = NULL, *schema = NULL;
+	const char *text = nullptr, *schema = nullptr;
 	struct rows rows;
 	if (event->type == EVENT_MYSQL_PAYLOAD)
 		return payload_expand(event, visit, data, err);

@@ -27,7 +27,7 @@ char *restore_measure_format(const struct restore_measure *measure)
 
 static struct restore_measure measure_read(const struct archive_history *history, uint64_t backup_s)
 {
-	_cleanup_free_ char *text = backup_s ? archive_mark_text(history, backup_s, MARK_VERIFIED) : NULL;
+	_cleanup_free_ char *text = backup_s ? archive_mark_text(history, backup_s, MARK_VERIFIED) : nullptr;
 	_cleanup_(fields_clear) struct fields fields = {0};
 	if (!text || !fields_parse(text, &fields))
 		return (struct restore_measure){0};
@@ -49,10 +49,9 @@ struct later {
 	uint64_t backup_s, bytes;
 };
 
-static int later_add(const struct piece_file *piece, void *data, struct error *err)
+static int later_add(const struct piece_file *piece, void *data, struct error *)
 {
 	struct later *later = data;
-	(void)err;
 	if (piece->name.time_s >= later->backup_s)
 		later->bytes += piece_stored_bytes(piece);
 	return 0;
@@ -69,14 +68,14 @@ char *restore_forecast(const struct archive_history *history, bool own)
 {
 	const char *advice = own ? " To measure it:\n    systole backup --verify" : "";
 	if (!history || !history->backup_count)
-		return NULL;
+		return nullptr;
 	struct later later = {.backup_s = history->backups[history->backup_count - 1]};
 	const uint64_t verified_s = archive_newest_marked(history, MARK_VERIFIED);
 	const struct restore_measure measure = measure_read(history, verified_s);
 	if (!measure.unpack_ms)
 		return str_printf("How long a restore takes is not known.%s", advice);
 	if (pieces_forward(history, later.backup_s, later_add, &later, &(struct error){0}))
-		return NULL;
+		return nullptr;
 	const uint64_t now = backup_size(history, later.backup_s), then = backup_size(history, verified_s);
 	unsigned long long ms = scaled(measure.unpack_ms, now, then),
 			   room_mb = (restore_room(scaled(measure.data_bytes, now, then), later.bytes) >> 20) + 1;

@@ -18,7 +18,7 @@ int joining_begin(struct joining *joining, struct context *session, struct error
 {
 	_cleanup_(sql_rows_clear) struct sql_rows unusual = {0};
 	joining->round.groups = &joining->groups;
-	if (context_query(session, session->sql, STATEMENT_REPLAY_UNUSUAL, &unusual, err, NULL) != SQL_OK)
+	if (context_query(session, session->sql, STATEMENT_REPLAY_UNUSUAL, &unusual, err, nullptr) != SQL_OK)
 		return -1;
 	joining->lanes = unusual.rows ? 0 : spare_measure().processors;
 	return 0;
@@ -89,10 +89,10 @@ int joining_read_tables(struct joining *joining, struct context *session, struct
 {
 	_cleanup_(sql_rows_clear) struct sql_rows tables = {0}, indexes = {0}, columns = {0}, keys = {0};
 	struct table_groups *groups = &joining->groups;
-	if (context_query(session, session->sql, STATEMENT_REPLAY_PLAIN, &tables, err, NULL) != SQL_OK ||
-	    context_query(session, session->sql, STATEMENT_REPLAY_INDEXES, &indexes, err, NULL) != SQL_OK ||
-	    context_query(session, session->sql, STATEMENT_REPLAY_COLUMNS, &columns, err, NULL) != SQL_OK ||
-	    context_query(session, session->sql, STATEMENT_REPLAY_REFERENCES, &keys, err, NULL) != SQL_OK)
+	if (context_query(session, session->sql, STATEMENT_REPLAY_PLAIN, &tables, err, nullptr) != SQL_OK ||
+	    context_query(session, session->sql, STATEMENT_REPLAY_INDEXES, &indexes, err, nullptr) != SQL_OK ||
+	    context_query(session, session->sql, STATEMENT_REPLAY_COLUMNS, &columns, err, nullptr) != SQL_OK ||
+	    context_query(session, session->sql, STATEMENT_REPLAY_REFERENCES, &keys, err, nullptr) != SQL_OK)
 		return -1;
 	table_groups_clear(groups);
 	for (size_t i = 0; i < tables.rows; i++)

@@ -16,7 +16,7 @@ static int cascades_check(struct context *session, const struct omissions *named
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (context_query(session, session->sql, STATEMENT_REPLAY_CASCADES, &rows, err, "schema", table->schema, "name", table->name,
-			  NULL) != SQL_OK)
+			  nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++)
 		if (!omissions_have(named, OMISSION_NAMED, sql_value(&rows, i, "db"), sql_value(&rows, i, "name")))
@@ -29,7 +29,7 @@ static int existence_note(struct context *session, struct omission *omission, st
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (context_query(session, session->sql, STATEMENT_TABLE_EXISTS, &rows, err, "schema", omission->table.schema, "name",
-			  omission->table.name, NULL) != SQL_OK)
+			  omission->table.name, nullptr) != SQL_OK)
 		return -1;
 	omission->seen = !str_equal(sql_value(&rows, 0, "found"), "0");
 	return 0;
@@ -44,11 +44,11 @@ int omitting_begin(struct omitting *omitting, struct context *session, const str
 		if (existence_note(session, &all->items[i], err) || cascades_check(session, named, &named->items[i].table, err))
 			return -1;
 	}
-	if (context_query(session, session->sql, STATEMENT_REPLAY_MEMORY, &memory, err, NULL) != SQL_OK)
+	if (context_query(session, session->sql, STATEMENT_REPLAY_MEMORY, &memory, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < memory.rows; i++)
 		omissions_add(all, OMISSION_MEMORY, sql_value(&memory, i, "db"), sql_value(&memory, i, "name"));
-	if (all->count && context_query(session, session->sql, STATEMENT_REPLAY_DEFINITIONS, &users, err, NULL) != SQL_OK)
+	if (all->count && context_query(session, session->sql, STATEMENT_REPLAY_DEFINITIONS, &users, err, nullptr) != SQL_OK)
 		return -1;
 	for (bool more = true; more;) {
 		more = false;
@@ -63,8 +63,8 @@ int omitting_select(struct omitting *omitting, struct context *session, const st
 {
 	_cleanup_(sql_rows_clear) struct sql_rows tables = {0}, keys = {0};
 	struct selection *selection = &omitting->selection;
-	if (context_query(session, session->sql, STATEMENT_REPLAY_SKIPPABLE, &tables, err, NULL) != SQL_OK ||
-	    context_query(session, session->sql, STATEMENT_REPLAY_REFERENCES, &keys, err, NULL) != SQL_OK)
+	if (context_query(session, session->sql, STATEMENT_REPLAY_SKIPPABLE, &tables, err, nullptr) != SQL_OK ||
+	    context_query(session, session->sql, STATEMENT_REPLAY_REFERENCES, &keys, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; wanted && i < tables.rows; i++)
 		selection_skip(selection, sql_value(&tables, i, "db"), sql_value(&tables, i, "name"));
@@ -89,8 +89,8 @@ static void statement_follow(const struct binlog_event *event, void *data)
 {
 	struct omitting *omitting = data;
 	const char *schema;
-	_cleanup_free_ char *text = statement_text(event, &schema), *changed = NULL;
-	const struct omission *cause = text ? omissions_follow(&omitting->omissions, text, schema, &changed) : NULL;
+	_cleanup_free_ char *text = statement_text(event, &schema), *changed = nullptr;
+	const struct omission *cause = text ? omissions_follow(&omitting->omissions, text, schema, &changed) : nullptr;
 	if (!cause || *omitting->inexact.sentence)
 		return;
 	binlog_gtid_format(&omitting->at->gtid, omitting->first.gtid);
@@ -150,13 +150,13 @@ int omitting_write(struct omitting *omitting, const struct opened_piece *piece, 
 
 int omitting_filter(struct omitting *omitting, struct context *session, struct error *err)
 {
-	if (omitting->children.count && context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL))
+	if (omitting->children.count && context_do(session, STATEMENT_REPLAY_PERMIT, err, nullptr))
 		return -1;
 	/* A table that keeps its rows can only stop the applier, after which all tables are applied. */
 	for (size_t i = 0; i < omitting->children.count; i++)
-		(void)context_do(session, STATEMENT_REPLAY_EMPTY, &(struct error){0}, "table", omitting->children.items[i], NULL);
+		(void)context_do(session, STATEMENT_REPLAY_EMPTY, &(struct error){0}, "table", omitting->children.items[i], nullptr);
 	names_clear(&omitting->children);
-	return omitting->masked ? context_do(session, STATEMENT_REPLAY_IGNORE, err, "name", MASK "%." MASK "%", NULL) : 0;
+	return omitting->masked ? context_do(session, STATEMENT_REPLAY_IGNORE, err, "name", MASK "%." MASK "%", nullptr) : 0;
 }
 
 void omitting_clear(struct omitting *omitting)
@@ -182,8 +182,8 @@ int omitting_end(const struct omitting *omitting, struct context *session, struc
 	for (size_t i = 0; i < omitting->omissions.count; i++) {
 		_cleanup_free_ char *name = table_quoted(&omitting->omissions.items[i].table);
 		if (omitting->omissions.items[i].kind == OMISSION_NAMED &&
-		    (context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) ||
-		     context_do(session, STATEMENT_REPLAY_DROP, err, "table", name, NULL)))
+		    (context_do(session, STATEMENT_REPLAY_PERMIT, err, nullptr) ||
+		     context_do(session, STATEMENT_REPLAY_DROP, err, "table", name, nullptr)))
 			return error_wrap(err, "%s cannot be left out", name);
 	}
 	return 0;
@@ -193,7 +193,7 @@ static void table_note(const struct binlog_event *event, void *data)
 {
 	struct obstacle *obstacle = data;
 	const char *schema = "";
-	_cleanup_free_ char *text = statement_text(event, &schema), *shown = NULL;
+	_cleanup_free_ char *text = statement_text(event, &schema), *shown = nullptr;
 	_cleanup_(effects_clear) struct effects effects = effects_parse(text ? text : "", schema);
 	struct table_map map;
 	if (table_map_read(event, &map))

@@ -134,7 +134,7 @@ static int missing_copy(struct relay_files *relay, const struct file_map *old, c
 			return error_set(err, OCF_ERR_GENERIC, "the relay log of the last run is damaged");
 		if (event.type == EVENT_DESCRIPTION)
 			relay_files_describe(relay, event.body - HEADER_BYTES, HEADER_BYTES + event.body_length + CHECKSUM_BYTES);
-		_cleanup_gtid_ struct gtid_set *one = event.ends ? binlog_gtid_set(&reader.gtid) : NULL;
+		_cleanup_gtid_ struct gtid_set *one = event.ends ? binlog_gtid_set(&reader.gtid) : nullptr;
 		if (!one || gtid_set_reaches(executed, one))
 			continue;
 		if (relay_files_extend(relay, err))
@@ -160,7 +160,7 @@ int relay_files_resume(struct relay_files *relay, struct relay_span span, const 
 
 void relay_files_clear(struct relay_files *relay)
 {
-	(void)file_close_checked(&relay->file, "", NULL);
+	(void)file_close_checked(&relay->file, "", nullptr);
 	strbuf_clear(&relay->head);
 	strbuf_clear(&relay->next_head);
 }

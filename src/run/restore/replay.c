@@ -58,7 +58,7 @@ static int server_file_write(const struct work *work, const char *dir, const cha
 static int objects_list(struct context *session, enum statement statement, struct strbuf *list, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(session, session->sql, statement, &rows, err, NULL) != SQL_OK)
+	if (context_query(session, session->sql, statement, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++) {
 		_cleanup_free_ char *name = str_printf("%s.%s", sql_value(&rows, i, "db"), sql_value(&rows, i, "name"));
@@ -80,7 +80,7 @@ static int data_finish(struct work *work, struct error *err)
 {
 	struct replay *replay = work->replay;
 	replay->result.applied = true;
-	replay->show(NULL, 0, 0);
+	replay->show(nullptr, 0, 0);
 	if (replay->checks && table_checks_run(&work->session, copy_threads(), replay->show, &replay->result.tables, err))
 		return -1;
 	if (replay->use && replay->use(replay->use_data, &work->session, err))
@@ -107,7 +107,7 @@ static int replay_steps_run(struct work *work, struct error *err)
 		error_set(&work->failure, OCF_ERR_GENERIC, "the server lacks the key of an encrypted table");
 	if (!work->failure.code && data_finish(work, err))
 		return -1;
-	return context_do(session, STATEMENT_REPLAY_LEAVE, err, "user", ACCOUNT, NULL);
+	return context_do(session, STATEMENT_REPLAY_LEAVE, err, "user", ACCOUNT, nullptr);
 }
 
 /* Connects to the started scratch server, runs the replay once, and tells the server to shut down. */
@@ -130,9 +130,8 @@ static int server_watch(void *data, const struct proc *server, struct error *err
 
 /* --- The server --- */
 
-static char *quote_plain(void *unused, const char *text)
+static char *quote_plain(void *, const char *text)
 {
-	(void)unused;
 	return str_printf("'%s'", text);
 }
 
@@ -146,7 +145,7 @@ static int account_prepare(struct work *work, struct error *err)
 	snprintf(work->password, sizeof(work->password), "Aa1-Bb2+%016llx%016llx", random[0], random[1]);
 	const struct statement_arg args[] = {{"user", ACCOUNT}, {"password", work->password}};
 	_cleanup_free_ char *statements = statement_render(dialect_statement(work->scratch.ctx->dialect, STATEMENT_REPLAY_ENTER), args,
-							   ARRAY_LENGTH(args), quote_plain, NULL);
+							   countof(args), quote_plain, nullptr);
 	return server_file_write(work, work->scratch.dir, "init.sql", statements, err);
 }
 
@@ -180,7 +179,7 @@ static int server_run(struct work *work, struct error *err)
 	    "--wait-timeout=31536000",		    /* the session is idle while the store is away */
 	    "--sql-mode=NO_DIR_IN_CREATE"};	    /* the one mode that an applier keeps */
 	char **all = mem_alloc(sizeof(*all));
-	for (size_t i = 0; i < ARRAY_LENGTH(options); i++)
+	for (size_t i = 0; i < countof(options); i++)
 		all = argv_append(all, options[i]);
 	for (size_t i = 0; i < work->replay->without.count; i++) {
 		const struct table *table = &work->replay->without.items[i].table;
@@ -220,8 +219,8 @@ static void log_keep(const struct work *work)
 	_cleanup_free_ char *path = str_printf("%s/error.log", work->scratch.dir);
 	_cleanup_(file_unmap) struct file_map log = {0};
 	note_remove(ctx, NOTE_RESTORE_LOG);
-	if (file_map_of(path, work->scratch.uid, &log, NULL) == 0 && store_make(ctx, STORE_LASTING, NULL) == 0)
-		work->replay->result.logged = file_save(note_path(ctx, NOTE_RESTORE_LOG), &log, 1, NULL) == 0;
+	if (file_map_of(path, work->scratch.uid, &log, nullptr) == 0 && store_make(ctx, STORE_LASTING, nullptr) == 0)
+		work->replay->result.logged = file_save(note_path(ctx, NOTE_RESTORE_LOG), &log, 1, nullptr) == 0;
 }
 
 int replay_run(struct context *ctx, struct replay *replay, struct error *err)

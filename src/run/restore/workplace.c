@@ -23,7 +23,7 @@ static bool is_unused(const char *dir)
 {
 	_cleanup_(names_clear) struct names hidden = {0};
 	_cleanup_free_ char *found = str_printf("%s/lost+found", dir);
-	if (dir_is_empty(dir) != PRESENCE_YES || dir_list_hidden(dir, &hidden, NULL))
+	if (dir_is_empty(dir) != PRESENCE_YES || dir_list_hidden(dir, &hidden, nullptr))
 		return false;
 	for (size_t i = 0; i < hidden.count; i++)
 		if (!str_equal(hidden.items[i], ".") && !str_equal(hidden.items[i], ".."))
@@ -40,10 +40,10 @@ static char *claim_text(const char *dir, const char *name)
 
 enum workplace workplace_find(const char *dir, const char *name)
 {
-	_cleanup_free_ char *path = str_printf(CLAIM, dir), *any = claim_text(dir, ""), *own = claim_text(dir, name), *text = NULL;
+	_cleanup_free_ char *path = str_printf(CLAIM, dir), *any = claim_text(dir, ""), *own = claim_text(dir, name), *text = nullptr;
 	if (path_exists(dir) == PRESENCE_NO || is_unused(dir))
 		return WORKPLACE_UNUSED;
-	if (file_read_secret(path, CLAIM_MAX, &text, NULL) || !str_starts(text, any))
+	if (file_read_secret(path, CLAIM_MAX, &text, nullptr) || !str_starts(text, any))
 		return WORKPLACE_FOREIGN;
 	return str_equal(text, own) ? WORKPLACE_OWN : WORKPLACE_OTHER;
 }
@@ -81,7 +81,7 @@ int workplace_empty(const char *dir, uid_t uid, gid_t gid, struct error *err)
 {
 	static const char *const names[] = {SCRATCH_CHECKPOINT, SCRATCH_DATA, KEYRING_COPY};
 	_cleanup_free_ char *data = str_printf("%s/" SCRATCH_DATA, dir);
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", dir, names[i]);
 		if (path_exists(path) != PRESENCE_NO && tree_remove(dir, names[i], err))
 			return -1;

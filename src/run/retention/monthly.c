@@ -152,19 +152,19 @@ static struct known_backup *uncopied_find(const struct choice *choice)
 	for (struct known_backup *backup = choice->all; backup < choice->all + choice->count; backup++)
 		if (backup->chosen && !backup->copied && !backup->damaged)
 			return backup;
-	return NULL;
+	return nullptr;
 }
 
 /* Copies a backup out of its history, or notes that it is damaged. A copy that was interrupted has left a draft, which goes first. */
 static int monthly_copy(const struct archive *archive, const struct archive_history *own, struct known_backup *backup, struct error *err)
 {
 	_cleanup_free_ char *path = archive_backup_path(backup->history, backup->time_s);
-	backup->damaged = archive_backup_state(backup->history, backup->time_s, NULL) == BACKUP_DAMAGED;
+	backup->damaged = archive_backup_state(backup->history, backup->time_s, nullptr) == BACKUP_DAMAGED;
 	if (backup->damaged)
 		return 0;
 	if (archive_backup_identity_check(archive, path, err))
 		return -1;
-	if (storage_directory_make(own->dir, err) || drafts_remove(own->dir, NULL, err) ||
+	if (storage_directory_make(own->dir, err) || drafts_remove(own->dir, nullptr, err) ||
 	    archive_backup_mark(own, backup->time_s, MARK_COPIED, "", err) || storage_copy(path, own->dir, err))
 		return error_wrap(err, "the monthly backup cannot be stored");
 	backup->copied = true;
@@ -175,12 +175,12 @@ static int monthly_copy(const struct archive *archive, const struct archive_hist
 static int marks_copy(const struct archive_history *own, const struct known_backup *backup, struct error *err)
 {
 	static const enum backup_mark results[] = {MARK_FAILED, MARK_VERIFIED};
-	for (size_t i = 0; i < ARRAY_LENGTH(results); i++) {
+	for (size_t i = 0; i < countof(results); i++) {
 		if (!((backup->marks ^ backup->copied_marks) & results[i]))
 			continue;
 		_cleanup_free_ char *text = archive_mark_text(backup->history, backup->time_s, results[i]);
 		const char *wanted = text ? text : ""; /* a mark that cannot be read still counts */
-		if (archive_backup_mark(own, backup->time_s, results[i], backup->marks & results[i] ? wanted : NULL, err))
+		if (archive_backup_mark(own, backup->time_s, results[i], backup->marks & results[i] ? wanted : nullptr, err))
 			return -1;
 	}
 	return 0;

@@ -34,11 +34,10 @@ static void expiry_clear(struct expiry *expiry)
 
 /* --- Pieces --- */
 
-static int piece_note(const struct piece_file *piece, void *data, struct error *err)
+static int piece_note(const struct piece_file *piece, void *data, struct error *)
 {
 	struct expiry *expiry = data;
 	size_t count = expiry->files.count;
-	(void)err;
 	names_add(&expiry->files, str_dup(piece->file));
 	expiry->pieces = mem_grow(expiry->pieces, count + 1, sizeof(*expiry->pieces));
 	expiry->pieces[count] = (struct piece_file){piece->day, expiry->files.items[count], piece->name};
@@ -73,7 +72,7 @@ static int pieces_list(const struct archive_history *history, struct expiry *exp
 static bool backups_reach(const struct expiry *expiry, size_t index, bool end)
 {
 	_cleanup_(piece_close) struct opened_piece opened = {0};
-	if (piece_open(&expiry->pieces[index], false, &opened, NULL))
+	if (piece_open(&expiry->pieces[index], false, &opened, nullptr))
 		return false;
 	for (size_t i = 0; i < expiry->count; i++)
 		if (!gtid_set_reaches(expiry->positions[i], end ? opened.piece.after : opened.piece.before))
@@ -110,10 +109,10 @@ static size_t expired_count(const struct expiry *expiry)
 static int expired_remove(const struct archive_history *history, const struct expiry *expiry, size_t count, struct error *err)
 {
 	_cleanup_(names_clear) struct names names = {0}, emptied = {0};
-	const char *kept_day = count < expiry->files.count ? expiry->pieces[count].day : NULL;
+	const char *kept_day = count < expiry->files.count ? expiry->pieces[count].day : nullptr;
 	for (size_t i = 0; i < expiry->days.count && !str_equal(expiry->days.items[i], kept_day); i++) {
 		names_add(&emptied, str_dup(expiry->days.items[i]));
-		if (drafts_remove(expiry->days.items[i], NULL, err))
+		if (drafts_remove(expiry->days.items[i], nullptr, err))
 			return -1;
 	}
 	for (size_t i = 0; i < count; i++)
@@ -140,9 +139,9 @@ static int history_remove(const struct archive *archive, const struct archive_hi
 	static const char *const notes[] = {HISTORY_WANTED, HISTORY_ENDED, HISTORY_DAYS, HISTORY_UNTIL, HISTORY_ABOUT};
 	_cleanup_(expiry_clear) struct expiry all = {0};
 	char *dir = history->dir;
-	if (pieces_list(history, &all, err) || expired_remove(history, &all, all.files.count, err) || drafts_remove(dir, NULL, err))
+	if (pieces_list(history, &all, err) || expired_remove(history, &all, all.files.count, err) || drafts_remove(dir, nullptr, err))
 		return -1;
-	for (size_t i = 0; i < ARRAY_LENGTH(notes); i++)
+	for (size_t i = 0; i < countof(notes); i++)
 		if (storage_remove(dir, notes[i], err))
 			return -1;
 	storage_directories_retire(archive->dir, &(struct names){&dir, 1});
@@ -155,7 +154,7 @@ static int history_remove(const struct archive *archive, const struct archive_hi
  * caller frees. */
 static struct dated_backup *backups_list(const struct archive *archive, size_t *ret_count)
 {
-	struct dated_backup *all = NULL;
+	struct dated_backup *all = nullptr;
 	size_t count = 0;
 	for (size_t h = 0; h < archive->count; h++) {
 		const struct archive_history *history = &archive->histories[h];

@@ -40,7 +40,7 @@ static bool indexes_drop(const struct row_copy *copy, const struct row_target *t
 {
 	_cleanup_strbuf_ struct strbuf clauses = {0};
 	_cleanup_(words_clear) struct words statements = row_target_settings(target, 0);
-	_cleanup_free_ char *answer = NULL;
+	_cleanup_free_ char *answer = nullptr;
 	struct error refusal;
 	for (size_t i = 0; i < count; i++)
 		clause_add(&clauses, target, STATEMENT_INDEX_DROP, &indexes[i]);
@@ -52,7 +52,7 @@ static bool indexes_drop(const struct row_copy *copy, const struct row_target *t
 int indexes_postpone(struct row_copy *copy, const struct row_target *target, struct error *err)
 {
 	_cleanup_(plain_table_clear) struct plain_table table = {0};
-	_cleanup_free_ char *definition = NULL;
+	_cleanup_free_ char *definition = nullptr;
 	if (copy->sorts_keys)
 		return keys_switch(copy, target, "DISABLE", err);
 	if (copy->rows < FEW_ROWS)
@@ -97,16 +97,16 @@ static int indexes_add(const struct row_copy *copy, const struct row_target *tar
 	_cleanup_free_ char *by_sorting = alteration(copy, target, STATEMENT_INDEXES_IN_PLACE, clauses);
 	_cleanup_free_ char *by_copying = alteration(copy, target, STATEMENT_INDEXES_BY_COPY, clauses);
 	struct error why;
-	if (row_target_ask(target, by_sorting, NULL, &why) == 0)
+	if (row_target_ask(target, by_sorting, nullptr, &why) == 0)
 		return 0;
 	log_info("the indexes of %s are built row by row, because sorting has failed: %s", copy->table, why.sentence);
-	return row_target_ask(target, by_copying, NULL, err);
+	return row_target_ask(target, by_copying, nullptr, err);
 }
 
 static int definition_restore(const struct row_copy *copy, const struct row_target *target, struct error *err)
 {
 	_cleanup_(plain_table_clear) struct plain_table wanted = {0}, present = {0};
-	_cleanup_free_ char *loaded = NULL, *built = NULL;
+	_cleanup_free_ char *loaded = nullptr, *built = nullptr;
 	if (definition_ask(copy, target, &loaded, err))
 		return -1;
 	if (!plain_table_parse(copy->definition, &wanted) || !plain_table_parse(loaded, &present))

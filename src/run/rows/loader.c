@@ -25,15 +25,14 @@ static int session_ask(void *session, const struct words *statements, char **ret
 		if (sql_query(session, statements->items[i], clock_now_ms() + ROWS_DEADLINE_MS, &rows, err) != SQL_OK)
 			return -1;
 	}
-	const char *answer = rows.rows ? rows.values[rows.columns - 1] : NULL;
+	const char *answer = rows.rows ? rows.values[rows.columns - 1] : nullptr;
 	*ret_answer = str_dup(answer ? answer : "");
 	return 0;
 }
 
-static int session_run(void *session, struct words *statements, enum row_order order, struct error *err)
+static int session_run(void *session, struct words *statements, enum row_order, struct error *err)
 {
-	_cleanup_free_ char *answer = NULL;
-	(void)order;
+	_cleanup_free_ char *answer = nullptr;
 	return session_ask(session, statements, &answer, err);
 }
 
@@ -113,8 +112,8 @@ int loader_wait(struct loader *loader, struct error *err)
 static char *variable_get(struct context *root, const char *name, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(root, root->sql, STATEMENT_GET_VARIABLE, &rows, err, "name", name, NULL) != SQL_OK)
-		return NULL;
+	if (context_query(root, root->sql, STATEMENT_GET_VARIABLE, &rows, err, "name", name, nullptr) != SQL_OK)
+		return nullptr;
 	char *value = str_dup(sql_value(&rows, 0, "found"));
 	if (!value)
 		error_set(err, OCF_ERR_GENERIC, "the empty server does not tell its %s", name);
@@ -123,12 +122,12 @@ static char *variable_get(struct context *root, const char *name, struct error *
 
 static int variable_set(struct context *root, const char *name, const char *value, struct error *err)
 {
-	return context_do(root, STATEMENT_SET_VARIABLE, err, "name", name, "value", value, NULL);
+	return context_do(root, STATEMENT_SET_VARIABLE, err, "name", name, "value", value, nullptr);
 }
 
 static int syncs_suspend(struct loader *loader, struct error *err)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(sync_variables); i++) {
+	for (size_t i = 0; i < countof(sync_variables); i++) {
 		char *value = variable_get(loader->root, sync_variables[i], err);
 		if (!value)
 			return -1;
@@ -141,7 +140,7 @@ static int syncs_suspend(struct loader *loader, struct error *err)
 
 static int syncs_resume(struct loader *loader, struct error *err)
 {
-	for (size_t i = 0; i < loader->sync_settings.count && i < ARRAY_LENGTH(sync_variables); i++)
+	for (size_t i = 0; i < loader->sync_settings.count && i < countof(sync_variables); i++)
 		if (variable_set(loader->root, sync_variables[i], loader->sync_settings.items[i], err))
 			return -1;
 	words_clear(&loader->sync_settings);
@@ -150,7 +149,7 @@ static int syncs_resume(struct loader *loader, struct error *err)
 
 int loader_sync(struct loader *loader, struct error *err)
 {
-	return syncs_resume(loader, err) ? -1 : context_do(loader->root, STATEMENT_REPLAY_FLUSH, err, "name", "ENGINE LOGS", NULL);
+	return syncs_resume(loader, err) ? -1 : context_do(loader->root, STATEMENT_REPLAY_FLUSH, err, "name", "ENGINE LOGS", nullptr);
 }
 
 /* --- The sessions --- */
@@ -160,14 +159,14 @@ static int root_connect(struct context *root, struct error *err)
 {
 	if (!context_as_root(root))
 		return error_set(err, OCF_ERR_GENERIC, "the empty server does not let root in, who loads the dump");
-	return context_do(root, STATEMENT_DUMP_LOADER, err, NULL);
+	return context_do(root, STATEMENT_DUMP_LOADER, err, nullptr);
 }
 
 static int pool_fill(struct loader *loader, struct session_pool *pool, struct error *err)
 {
 	for (size_t i = 0; i < loader->width; i++) {
 		struct context member = *loader->root;
-		member.sql = NULL;
+		member.sql = nullptr;
 		if (root_connect(&member, err)) {
 			context_disconnect(&member);
 			return -1;
@@ -223,7 +222,7 @@ void loader_clear(struct loader *loader)
 	/* After a failure, an index that is being built would hold up the next attempt for as long as it takes. */
 	bool has_failed = loader->sync_settings.count > 0;
 	for (size_t i = 0; has_failed && i < loader->session_ids.count; i++)
-		(void)context_do(loader->root, STATEMENT_KILL_SESSION, &ignored, "id", loader->session_ids.items[i], NULL);
+		(void)context_do(loader->root, STATEMENT_KILL_SESSION, &ignored, "id", loader->session_ids.items[i], nullptr);
 	session_pool_free(loader->storing);
 	session_pool_free(loader->finishing);
 	(void)syncs_resume(loader, &ignored);

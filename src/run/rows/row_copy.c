@@ -50,7 +50,7 @@ static bool is_virtual(const struct sql_rows *described, size_t row)
 /* Returns the expression of a stored generated column, and nothing for a virtual one. */
 static const char *stored_expression(const struct sql_rows *described, size_t row)
 {
-	return is_virtual(described, row) ? NULL : sql_value(described, row, "expression");
+	return is_virtual(described, row) ? nullptr : sql_value(described, row, "expression");
 }
 
 /* Tells whether the expression of a stored generated column has this quoted name of a column. */
@@ -86,7 +86,7 @@ int row_copy_open(struct row_copy *copy, const struct listed_table *table, struc
 	copy->table = str_printf("%s.%s", quoted_schema, quoted_name);
 	copy->destination = str_dup(copy->table);
 	if (context_query(copy->ctx, copy->source, STATEMENT_ROWS_COLUMNS, &described, err, "schema", table->schema, "name", table->name,
-			  NULL) != SQL_OK)
+			  nullptr) != SQL_OK)
 		return -1;
 	if (!described.rows)
 		return error_set(err, OCF_ERR_GENERIC, "the server shows no column of %s: it may have been dropped", copy->table);
@@ -174,7 +174,7 @@ static void difference_clear(struct difference *difference)
 
 static int sums_compare(const struct row_copy *copy, const struct row_target *target, struct difference *ret, struct error *err)
 {
-	_cleanup_free_ char *query = sums_query(copy, copy->destination), *sums = NULL;
+	_cleanup_free_ char *query = sums_query(copy, copy->destination), *sums = nullptr;
 	if (row_target_ask(target, query, &sums, err))
 		return -1;
 	const char *here = copy->sums, *there = sums;
@@ -201,11 +201,10 @@ static bool default_is_in_doubt(const struct copied_column *column)
 }
 
 /* Makes the statement that sets each misprinted default to the value in this row. */
-static int defaults_correct(void *data, const struct sql_row *row, struct error *err)
+static int defaults_correct(void *data, const struct sql_row *row, struct error *)
 {
 	struct row_copy *copy = data;
 	_cleanup_strbuf_ struct strbuf statement = {0};
-	(void)err;
 	for (size_t i = 0, read = 0; i < copy->column_count && read < row->count; i++) {
 		const struct copied_column *column = &copy->columns[i];
 		if (!default_is_in_doubt(column))

@@ -158,12 +158,12 @@ static int row_send(void *data, const struct sql_row *row, struct error *err)
 	struct sender *sender = data;
 	if (row->count < EXTRA_VALUES)
 		return error_set(err, OCF_ERR_GENERIC, "the server has sent a malformed row");
-	const char *offset = sender->is_zoned ? row->values[row->count - 1] : NULL;
-	long offset_minutes = offset ? strtol(offset, NULL, 10) : sender->offset_minutes;
+	const char *offset = sender->is_zoned ? row->values[row->count - 1] : nullptr;
+	long offset_minutes = offset ? strtol(offset, nullptr, 10) : sender->offset_minutes;
 	if (offset_minutes != sender->offset_minutes && sender_flush(sender, err))
 		return -1;
 	sender->offset_minutes = offset_minutes;
-	if (row_write(sender, row, NULL, err))
+	if (row_write(sender, row, nullptr, err))
 		return -1;
 	uint64_t logged_bytes = row_logged_bytes(sender, row), insert_bytes = strlen(sender->insert);
 	if (logged_bytes > sender->copy->largest_row_bytes)

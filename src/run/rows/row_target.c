@@ -23,7 +23,7 @@ int row_target_run(const struct row_target *target, const char *statement, struc
 int row_target_ask(const struct row_target *target, const char *statement, char **ret_answer, struct error *err)
 {
 	_cleanup_(words_clear) struct words statements = row_target_settings(target, 0);
-	_cleanup_free_ char *unwanted = NULL;
+	_cleanup_free_ char *unwanted = nullptr;
 	words_add_one(&statements, statement);
 	return target->ask(target->data, &statements, ret_answer ? ret_answer : &unwanted, err);
 }

@@ -32,9 +32,9 @@ struct session_pool {
 struct session_pool *session_pool_new(void)
 {
 	struct session_pool *pool = mem_alloc(sizeof(*pool));
-	pthread_mutex_init(&pool->lock, NULL);
-	pthread_cond_init(&pool->has_work, NULL);
-	pthread_cond_init(&pool->has_done_work, NULL);
+	pthread_mutex_init(&pool->lock, nullptr);
+	pthread_cond_init(&pool->has_work, nullptr);
+	pthread_cond_init(&pool->has_done_work, nullptr);
 	return pool;
 }
 
@@ -64,7 +64,7 @@ static void *member_run(void *data)
 	struct session_pool *pool = member->pool;
 	sigset_t signals;
 	sigfillset(&signals);
-	pthread_sigmask(SIG_BLOCK, &signals, NULL); /* they are for the main thread */
+	pthread_sigmask(SIG_BLOCK, &signals, nullptr); /* they are for the main thread */
 	pthread_mutex_lock(&pool->lock);
 	while (pool->first || !pool->is_closing) {
 		if (pool->first)
@@ -73,14 +73,14 @@ static void *member_run(void *data)
 			pthread_cond_wait(&pool->has_work, &pool->lock);
 	}
 	pthread_mutex_unlock(&pool->lock);
-	return NULL;
+	return nullptr;
 }
 
 int session_pool_grow(struct session_pool *pool, struct sql *session, struct error *err)
 {
 	struct member *member = &pool->members[pool->member_count];
 	*member = (struct member){.pool = pool, .session = session};
-	int failure = pthread_create(&member->thread, NULL, member_run, member);
+	int failure = pthread_create(&member->thread, nullptr, member_run, member);
 	if (failure) {
 		sql_close(session);
 		return error_set(err, OCF_ERR_GENERIC, "cannot start a thread: %s", strerror(failure));
@@ -125,7 +125,7 @@ void session_pool_free(struct session_pool *pool)
 	pthread_cond_broadcast(&pool->has_work);
 	pthread_mutex_unlock(&pool->lock);
 	for (size_t i = 0; i < pool->member_count; i++) {
-		pthread_join(pool->members[i].thread, NULL);
+		pthread_join(pool->members[i].thread, nullptr);
 		sql_close(pool->members[i].session);
 	}
 	pthread_cond_destroy(&pool->has_work);

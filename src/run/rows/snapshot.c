@@ -27,7 +27,7 @@ void snapshot_clear(struct snapshot *snapshot)
 
 static int donor_run(const struct snapshot *snapshot, enum statement statement, struct error *err)
 {
-	return context_run(snapshot->ctx, snapshot->donor, statement, err, NULL) == SQL_OK ? 0 : -1;
+	return context_run(snapshot->ctx, snapshot->donor, statement, err, nullptr) == SQL_OK ? 0 : -1;
 }
 
 /* --- The position --- */
@@ -35,7 +35,7 @@ static int donor_run(const struct snapshot *snapshot, enum statement statement, 
 int snapshot_check_prepared(struct context *ctx, struct sql *sql, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(ctx, sql, STATEMENT_XA_PREPARED, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, sql, STATEMENT_XA_PREPARED, &rows, err, nullptr) != SQL_OK)
 		return error_wrap(err, "cannot check the donor for prepared XA transactions");
 	if (!rows.rows)
 		return 0;
@@ -68,7 +68,7 @@ static int mysql_begin(struct snapshot *snapshot, const char *donor, struct erro
 		clock_pause_ms(BETWEEN_TRIES_MS);
 	}
 	if (donor_run(snapshot, STATEMENT_DUMP_SNAPSHOT, err) ||
-	    context_query(snapshot->ctx, snapshot->donor, STATEMENT_OBSERVE, &observed, err, NULL) != SQL_OK ||
+	    context_query(snapshot->ctx, snapshot->donor, STATEMENT_OBSERVE, &observed, err, nullptr) != SQL_OK ||
 	    position_keep(snapshot, &observed, "executed", err) || snapshot_check_prepared(snapshot->ctx, snapshot->donor, err))
 		return -1;
 	return donor_run(snapshot, STATEMENT_DUMP_UNLOCK, err) ? -1 : donor_run(snapshot, STATEMENT_ROWS_READER, err);
@@ -79,8 +79,8 @@ static char *xa_ended(const struct snapshot *snapshot, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct strbuf values = {0};
-	if (context_query(snapshot->ctx, snapshot->donor, STATEMENT_XA_ENDED, &rows, err, NULL) != SQL_OK)
-		return NULL;
+	if (context_query(snapshot->ctx, snapshot->donor, STATEMENT_XA_ENDED, &rows, err, nullptr) != SQL_OK)
+		return nullptr;
 	for (size_t i = 0; i < rows.rows && sql_value(&rows, i, "Value"); i++)
 		strbuf_addf(&values, "%s ", sql_value(&rows, i, "Value"));
 	if (!values.text)
@@ -116,10 +116,10 @@ static int mariadb_begin(struct snapshot *snapshot, struct error *err)
 		return error_set(
 		    err, OCF_ERR_GENERIC,
 		    "XA transactions ran as the dump began, and it may lack one: pause them for the first seconds of the copy");
-	if (context_query(ctx, snapshot->donor, STATEMENT_DUMP_FILE_POSITION, &status, err, NULL) != SQL_OK ||
+	if (context_query(ctx, snapshot->donor, STATEMENT_DUMP_FILE_POSITION, &status, err, nullptr) != SQL_OK ||
 	    context_query(ctx, snapshot->donor, STATEMENT_DUMP_POSITION, &answer, err, "file",
 			  status_value(&status, "Binlog_snapshot_file"), "position", status_value(&status, "Binlog_snapshot_position"),
-			  NULL) != SQL_OK)
+			  nullptr) != SQL_OK)
 		return -1;
 	return position_keep(snapshot, &answer, "found", err);
 }
@@ -158,7 +158,7 @@ static int table_open(struct snapshot *snapshot, size_t table, struct error *err
 static int tables_confirm(const struct snapshot *snapshot, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows now = {0};
-	if (context_query(snapshot->ctx, snapshot->donor, STATEMENT_DUMP_TABLES, &now, err, NULL) != SQL_OK)
+	if (context_query(snapshot->ctx, snapshot->donor, STATEMENT_DUMP_TABLES, &now, err, nullptr) != SQL_OK)
 		return -1;
 	bool same = now.rows == snapshot->tables.rows && now.columns == snapshot->tables.columns;
 	for (size_t i = 0; same && i < now.rows * now.columns; i++)
@@ -173,7 +173,7 @@ int snapshot_take(struct snapshot *snapshot, const struct peer_facts *donor, str
 	    donor_run(snapshot, STATEMENT_ROWS_READER, err))
 		return -1;
 	sql_keep_alive(snapshot->donor);
-	if (context_query(ctx, snapshot->donor, STATEMENT_DUMP_TABLES, &snapshot->tables, err, NULL) != SQL_OK)
+	if (context_query(ctx, snapshot->donor, STATEMENT_DUMP_TABLES, &snapshot->tables, err, nullptr) != SQL_OK)
 		return -1;
 	snapshot->copies = mem_alloc((snapshot->tables.rows + 1) * sizeof(*snapshot->copies));
 	/* A table without transactions that has the same checksums before the snapshot and in the copy had them at the snapshot too. */
@@ -189,7 +189,7 @@ int snapshot_take(struct snapshot *snapshot, const struct peer_facts *donor, str
 static int table_finish(void *data, const struct row_target *target, struct error *err)
 {
 	struct row_copy *copy = data;
-	_cleanup_free_ char *altered = NULL;
+	_cleanup_free_ char *altered = nullptr;
 	if (row_copy_finish(copy, target, &altered, err))
 		return -1;
 	if (altered)
@@ -213,7 +213,7 @@ static int table_copy(struct snapshot *snapshot, size_t table, struct loader *lo
 		return -1;
 	if (row_copy_send(copy, &loader->target, err))
 		return -1;
-	bool may_be_read_again = copy->anchor != NULL;
+	bool may_be_read_again = copy->anchor != nullptr;
 	if (may_be_read_again ? finish(copy, &loader->target, err) : loader_finish_later(loader, finish, copy, err))
 		return -1;
 	/* Otherwise the session would keep each table's metadata lock, and an ALTER TABLE would hold up its clients until the dump's end. */

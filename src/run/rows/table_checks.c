@@ -35,7 +35,7 @@ static int pool_fill(struct session_pool *pool, const struct context *model, uns
 {
 	for (unsigned int i = 0; i < width && i < SESSION_POOL_MAX; i++) {
 		struct context further = *model;
-		further.sql = NULL;
+		further.sql = nullptr;
 		if (context_connect(&further, clock_now_ms() + model->answer_ms, err) != SQL_OK ||
 		    session_pool_grow(pool, further.sql, err))
 			return -1;
@@ -46,7 +46,7 @@ static int pool_fill(struct session_pool *pool, const struct context *model, uns
 int table_checks_run(struct context *session, unsigned int width, checks_progress *show, uint64_t *ret_count, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows tables = {0};
-	if (context_query(session, session->sql, STATEMENT_REPLAY_TABLES, &tables, err, NULL) != SQL_OK)
+	if (context_query(session, session->sql, STATEMENT_REPLAY_TABLES, &tables, err, nullptr) != SQL_OK)
 		return -1;
 	struct session_pool *pool = session_pool_new();
 	int rc = pool_fill(pool, session, width, err);

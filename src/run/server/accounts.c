@@ -34,10 +34,10 @@ static char *password_hash(struct context *ctx, const struct account *account, s
 	struct sql_rows rows = {0};
 	if (!account->user || !dialect_statement(ctx->dialect, STATEMENT_PASSWORD_HASH))
 		return str_dup("");
-	if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_HASH, &rows, err, "password", account->password, NULL) != SQL_OK)
-		return NULL;
+	if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_HASH, &rows, err, "password", account->password, nullptr) != SQL_OK)
+		return nullptr;
 	const char *value = sql_value(&rows, 0, "hash");
-	char *hash = value ? str_dup(value) : NULL;
+	char *hash = value ? str_dup(value) : nullptr;
 	sql_rows_clear(&rows);
 	if (!hash)
 		error_set(err, OCF_ERR_GENERIC, "the server gives no hash of the password of %s", account->user);
@@ -65,14 +65,14 @@ static int account_create(struct context *ctx, const struct account *account, co
 					     {"hash", hash},
 					     {"require", require_clause(ctx, account)}};
 	for (size_t i = 0; account->user && statements[i]; i++) {
-		enum sql_outcome outcome = context_run_text(ctx, ctx->sql, statements[i], args, ARRAY_LENGTH(args), err);
+		enum sql_outcome outcome = context_run_text(ctx, ctx->sql, statements[i], args, countof(args), err);
 		bool exists = i == 0 && outcome == SQL_REFUSED && sql_errno(ctx->sql) == ACCOUNT_EXISTS;
 		if (outcome != SQL_OK && !exists)
 			return error_wrap(err, "creating the account %s", account->user);
 	}
 	const enum statement renewal[] = {STATEMENT_ACCOUNT_PASSWORD, STATEMENT_ACCOUNT_KEEP};
-	for (size_t i = 0; renew && account->user && i < ARRAY_LENGTH(renewal); i++)
-		if (context_run_text(ctx, ctx->sql, dialect_statement(ctx->dialect, renewal[i]), args, ARRAY_LENGTH(args), err) != SQL_OK)
+	for (size_t i = 0; renew && account->user && i < countof(renewal); i++)
+		if (context_run_text(ctx, ctx->sql, dialect_statement(ctx->dialect, renewal[i]), args, countof(args), err) != SQL_OK)
 			return error_wrap(err, "setting the password of %s", account->user);
 	return 0;
 }
@@ -80,8 +80,8 @@ static int account_create(struct context *ctx, const struct account *account, co
 static int events_grant(struct context *ctx, const char *user, struct error *err)
 {
 	/* The global privileges come last, because only they are looked for. */
-	if (context_do(ctx, STATEMENT_EVENTS_TABLE_GRANT, err, "user", user, NULL) ||
-	    context_do(ctx, STATEMENT_EVENTS_GRANT, err, "user", user, NULL))
+	if (context_do(ctx, STATEMENT_EVENTS_TABLE_GRANT, err, "user", user, nullptr) ||
+	    context_do(ctx, STATEMENT_EVENTS_GRANT, err, "user", user, nullptr))
 		return error_wrap(err, "letting the account %s manage events", user);
 	return 0;
 }
@@ -104,14 +104,14 @@ static int accounts_create_by_hash(struct context *ctx, bool renew, struct error
 {
 	struct sql_rows rows = {0};
 	struct error failed;
-	if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_POLICY, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_POLICY, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	bool strict = str_equal(sql_value(&rows, 0, "strict"), "1");
 	sql_rows_clear(&rows);
-	if (strict && context_do(ctx, STATEMENT_SET_PASSWORD_POLICY, err, "strict", "0", NULL))
+	if (strict && context_do(ctx, STATEMENT_SET_PASSWORD_POLICY, err, "strict", "0", nullptr))
 		return -1;
 	int rc = accounts_create(ctx, renew, err);
-	if (strict && context_do(ctx, STATEMENT_SET_PASSWORD_POLICY, &failed, "strict", "1", NULL))
+	if (strict && context_do(ctx, STATEMENT_SET_PASSWORD_POLICY, &failed, "strict", "1", nullptr))
 		log_warning("strict_password_validation stays off until the server is restarted: %s", failed.sentence);
 	return rc;
 }
@@ -120,7 +120,7 @@ static int accounts_create_by_hash(struct context *ctx, bool renew, struct error
 static int anonymous_check(struct context *ctx, struct error *err)
 {
 	struct sql_rows rows = {0};
-	if (context_query(ctx, ctx->sql, STATEMENT_ANONYMOUS, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_ANONYMOUS, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	const char *host = sql_value(&rows, 0, "host");
 	int rc = host && ctx->credentials.replication.user
@@ -147,12 +147,12 @@ int accounts_grant_events(const struct context *ctx, struct error *err)
 {
 	struct context root = *ctx;
 	const char *user = ctx->credentials.administration.user;
-	root.sql = NULL;
+	root.sql = nullptr;
 	if (!user || !context_as_root(&root)) {
 		context_disconnect(&root);
 		return error_set(err, OCF_ERR_PERM, "root cannot log in at the socket without a password");
 	}
-	bool failed = context_do(&root, STATEMENT_NO_BINLOG, err, NULL) || events_grant(&root, user, err);
+	bool failed = context_do(&root, STATEMENT_NO_BINLOG, err, nullptr) || events_grant(&root, user, err);
 	context_disconnect(&root);
 	return failed ? -1 : 0;
 }
@@ -166,7 +166,7 @@ static enum sql_outcome lapsing(struct context *ctx, struct sql_rows *ret, struc
 {
 	const struct credentials *c = &ctx->credentials;
 	return context_query(ctx, ctx->sql, STATEMENT_ACCOUNTS_LAPSING, ret, err, "one", name_of(&c->administration), "two",
-			     name_of(&c->replication), "three", name_of(&c->site), NULL);
+			     name_of(&c->replication), "three", name_of(&c->site), nullptr);
 }
 
 /* Returns the clause that an account for all hosts must get, or NULL if it is right as it is. */
@@ -174,16 +174,16 @@ static const char *require_due(const struct context *ctx, const struct facts *fa
 {
 	enum tri wanted = tls_demand(ctx, facts, str_equal(account->user, ctx->credentials.site.user));
 	if (wanted == TRI_UNKNOWN)
-		return NULL;
+		return nullptr;
 	enum account_demand demand = account_demand_ask(ctx, ctx->sql, account->user);
 	if (wanted == TRI_YES)
-		return demand == DEMAND_NO_CERTIFICATE ? REQUIRE_NODE : NULL;
+		return demand == DEMAND_NO_CERTIFICATE ? REQUIRE_NODE : nullptr;
 	bool all_encrypt = ctx->config.tls == TLS_ENCRYPT || ctx->config.tls == TLS_VERIFY;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].tls.known && facts->peers[i].tls.level == TLS_OFF && facts->peers[i].role != ROLE_WITNESS)
 			all_encrypt = false;
 	if (demand != DEMAND_NODE)
-		return NULL;
+		return nullptr;
 	return all_encrypt ? "REQUIRE SSL" : "REQUIRE NONE";
 }
 
@@ -193,7 +193,7 @@ static int require_keep(struct context *ctx, const struct facts *facts, const st
 	if (!clause)
 		return 0;
 	log_info("the account %s gets %s", account->user, clause);
-	return context_do(ctx, STATEMENT_ACCOUNT_REQUIRE, err, "user", account->user, "require", clause, NULL);
+	return context_do(ctx, STATEMENT_ACCOUNT_REQUIRE, err, "user", account->user, "require", clause, nullptr);
 }
 
 /* Returns the hosts that replicate from a server with the replication account, each once. */
@@ -202,9 +202,9 @@ static struct words replica_hosts(struct context *ctx, struct sql *sql)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	_cleanup_strbuf_ struct strbuf seen = {0};
 	struct words hosts = {0};
-	(void)context_query(ctx, sql, STATEMENT_DUMPS, &rows, &(struct error){0}, NULL);
+	(void)context_query(ctx, sql, STATEMENT_DUMPS, &rows, &(struct error){0}, nullptr);
 	for (size_t i = 0; i < rows.rows; i++) {
-		const char *from = sql_value(&rows, i, "host"), *port = from ? strrchr(from, ':') : NULL;
+		const char *from = sql_value(&rows, i, "host"), *port = from ? strrchr(from, ':') : nullptr;
 		_cleanup_free_ char *host = port ? str_ndup(from, (size_t)(port - from)) : str_dup(from);
 		if (host && str_equal(sql_value(&rows, i, "user"), ctx->credentials.replication.user) && !str_in_list(seen.text, host))
 			strbuf_addf(&seen, "%s ", host);
@@ -218,7 +218,7 @@ static struct words replica_hosts(struct context *ctx, struct sql *sql)
 /* Adds the addresses of the hosts that are no nodes, unless the list has them. */
 static void outsiders_add(const struct facts *facts, const struct words *hosts, struct strbuf *list)
 {
-	_cleanup_free_ char *others = hosts->count ? peers_own_addresses(facts) : NULL;
+	_cleanup_free_ char *others = hosts->count ? peers_own_addresses(facts) : nullptr;
 	_cleanup_strbuf_ struct strbuf nodes = {0};
 	strbuf_addf(&nodes, "%s ", others ? others : "");
 	net_own_addresses_add(&nodes);
@@ -237,10 +237,10 @@ static void outsiders_add(const struct facts *facts, const struct words *hosts, 
 
 void accounts_outsiders_note(struct context *ctx, const struct facts *facts)
 {
-	const struct peer_facts *primary = facts->server.receiver == THREAD_RUNNING ? facts_primary(facts) : NULL;
+	const struct peer_facts *primary = facts->server.receiver == THREAD_RUNNING ? facts_primary(facts) : nullptr;
 	_cleanup_free_ char *before = note_get(ctx, NOTE_TLS_OUTSIDER);
 	_cleanup_strbuf_ struct strbuf outsiders = {0};
-	struct sql *its = NULL;
+	struct sql *its = nullptr;
 	if (!ctx->sql || facts->peers_known != TRI_YES)
 		return;
 	enum account_demand demand = account_demand_ask(ctx, ctx->sql, ctx->credentials.replication.user);
@@ -260,7 +260,7 @@ void accounts_outsiders_note(struct context *ctx, const struct facts *facts)
 		outsiders_add(facts, &of_source, &outsiders);
 	outsiders_add(facts, &of_replica, &outsiders);
 	if (outsiders.length && !str_equal(outsiders.text, before))
-		(void)store_write_durably(ctx, note_path(ctx, NOTE_TLS_OUTSIDER), outsiders.text, NULL);
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_TLS_OUTSIDER), outsiders.text, nullptr);
 }
 
 enum tri accounts_lapse(struct context *ctx, const struct facts *facts)
@@ -279,12 +279,12 @@ int accounts_keep(struct context *ctx, const struct facts *facts, struct error *
 {
 	struct sql_rows rows = {0};
 	ctx->accounts_kept = true;
-	bool failed = lapsing(ctx, &rows, err) != SQL_OK || context_do(ctx, STATEMENT_NO_BINLOG, err, NULL) ||
-		      context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL);
+	bool failed = lapsing(ctx, &rows, err) != SQL_OK || context_do(ctx, STATEMENT_NO_BINLOG, err, nullptr) ||
+		      context_do(ctx, STATEMENT_AGENT_WRITES, err, nullptr);
 	for (size_t i = 0; i < rows.rows && !failed; i++) {
 		log_info("the account %s is unlocked, and its password is never to expire", sql_value(&rows, i, "user"));
 		failed = context_do(ctx, STATEMENT_ACCOUNT_KEEP, err, "user", sql_value(&rows, i, "user"), "host",
-				    sql_value(&rows, i, "host"), NULL);
+				    sql_value(&rows, i, "host"), nullptr);
 	}
 	sql_rows_clear(&rows);
 	failed =
@@ -302,7 +302,7 @@ void accounts_relax(struct context *ctx, const struct facts *facts)
 		return;
 	if (accounts_keep(ctx, facts, &err))
 		log_warning("the accounts still demand a certificate: %s", err.sentence);
-	if (context_connect(ctx, ctx->deadline_ms, &err) != SQL_OK || context_do(ctx, STATEMENT_CLOSE_WRITES, &err, NULL))
+	if (context_connect(ctx, ctx->deadline_ms, &err) != SQL_OK || context_do(ctx, STATEMENT_CLOSE_WRITES, &err, nullptr))
 		log_warning("%s", err.sentence);
 }
 
@@ -312,12 +312,12 @@ int bootstrap(struct context *ctx, const struct facts *facts, struct error *err)
 	if (!facts->record.epoch && (credentials_certain(&ctx->credentials, err) || anonymous_check(ctx, err)))
 		return -1;
 	ctx->demands_certificates = tls_demand(ctx, facts, false) == TRI_YES;
-	if (context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || accounts_grant(ctx, false, err))
+	if (context_do(ctx, STATEMENT_AGENT_WRITES, err, nullptr) || accounts_grant(ctx, false, err))
 		return -1;
 	/* Now, while no commit waits: MySQL locks a schema that waits for its acknowledgement, and then no mark can be read. */
 	if (marks_create(ctx, ownership_inherited(facts), err))
 		return -1;
 	ctx->opened_now = true;
 	log_info("the accounts of %s were created", ctx->config.credentials);
-	return context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL);
+	return context_do(ctx, STATEMENT_CLOSE_WRITES, err, nullptr);
 }

@@ -34,8 +34,8 @@ static char *checksum_text(const char *text)
 static char *files_checksum(const struct context *ctx)
 {
 	_cleanup_free_ char *path = certificates_path(&ctx->config, CERTIFICATE_FILE),
-			    *own = serving_presented(ctx) == PRESENTED_DIRECTORY ? store_read(path, CHAIN_MAX) : NULL,
-			    *cas = tls_served(ctx).ca ? note_get(ctx, NOTE_TLS_CLIENT_CAS) : NULL,
+			    *own = serving_presented(ctx) == PRESENTED_DIRECTORY ? store_read(path, CHAIN_MAX) : nullptr,
+			    *cas = tls_served(ctx).ca ? note_get(ctx, NOTE_TLS_CLIENT_CAS) : nullptr,
 			    *both = str_printf("%s%s", own ? own : "", cas ? cas : "");
 	return checksum_text(both);
 }
@@ -47,7 +47,7 @@ static char *inputs_checksum(const struct context *ctx)
 	_cleanup_free_ char *wanted = certificate_names_wanted(ctx), *own_cas = note_get(ctx, NOTE_TLS_SSL_CA);
 	_cleanup_(words_clear) struct words paths = {0};
 	_cleanup_strbuf_ struct strbuf all = {0};
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		words_take(&paths, certificates_path(&ctx->config, names[i]));
 	words_add(&paths, CERTIFICATE_CLIENT " " CERTIFICATE_CLIENT_CA_KEY " " COROSYNC_CONF);
 	words_add_one(&paths, own_cas ? own_cas : "");
@@ -62,7 +62,7 @@ static char *inputs_checksum(const struct context *ctx)
 static void note_set_or_remove(const struct context *ctx, enum note_id note, const char *text)
 {
 	if (text)
-		(void)note_set(ctx, note, text, NULL);
+		(void)note_set(ctx, note, text, nullptr);
 	else
 		note_remove(ctx, note);
 }
@@ -73,7 +73,7 @@ void certificates_loaded(const struct context *ctx, const struct serving *servin
 		tls_mode_begin(ctx, &serving->offer);
 	serving_note(ctx, serving);
 	_cleanup_free_ char *checksum = files_checksum(ctx);
-	(void)note_set(ctx, NOTE_TLS_LOADED, checksum, NULL);
+	(void)note_set(ctx, NOTE_TLS_LOADED, checksum, nullptr);
 	note_set_or_remove(ctx, NOTE_TLS_SHORTFALL, serving->shortfall);
 	note_remove(ctx, NOTE_TLS_TROUBLE);
 	note_remove(ctx, NOTE_TLS_INPUTS);
@@ -85,8 +85,8 @@ static int inspect(const struct config *config, char **ret_until, struct error *
 {
 	const char *in = certificates_directory(config), *name = config_address(config);
 	_cleanup_free_ char *ca = str_printf("%s/" CERTIFICATE_CA, in), *file = str_printf("%s/" CERTIFICATE_FILE, in),
-			    *key = str_printf("%s/" CERTIFICATE_KEY, in), *said = NULL;
-	const char *const argv[] = {SYSTOLE_MODULEDIR "/channel", "inspect", ca, file, key, name ? name : "", NULL};
+			    *key = str_printf("%s/" CERTIFICATE_KEY, in), *said = nullptr;
+	const char *const argv[] = {SYSTOLE_MODULEDIR "/channel", "inspect", ca, file, key, name ? name : "", nullptr};
 	struct proc_helper helper = {.argv = (char *const *)argv, .input = -1};
 	int status = 0;
 	if (account_ids(config->user, config->group, &helper.uid, &helper.gid, err) ||
@@ -100,7 +100,7 @@ static int reload(struct context *ctx, struct error *err)
 	_cleanup_free_ char *now = files_checksum(ctx), *loaded = note_get(ctx, NOTE_TLS_LOADED);
 	if (str_equal(now, loaded))
 		return 0;
-	if (context_do(ctx, STATEMENT_RELOAD_TLS, err, NULL))
+	if (context_do(ctx, STATEMENT_RELOAD_TLS, err, nullptr))
 		return error_wrap(err, "restart pending: the server has the old TLS certificate; run systole restart");
 	log_info("the server has loaded a new TLS certificate");
 	return note_set(ctx, NOTE_TLS_LOADED, now, err);
@@ -120,7 +120,7 @@ static char *certificates_renew(struct context *ctx, const struct user_options *
 {
 	_cleanup_(serving_clear) struct serving possible = serving_prepare(ctx, options, false);
 	struct serving running = {.presented = serving_presented(ctx), .offer = tls_served(ctx)};
-	_cleanup_free_ char *until = NULL;
+	_cleanup_free_ char *until = nullptr;
 	struct error err = {0};
 	bool gains = possible.offer.level > running.offer.level || (possible.offer.ca && !running.offer.ca);
 	note_set_or_remove(ctx, NOTE_TLS_SHORTFALL, gains ? RESTART_FOR_TLS : possible.shortfall);
@@ -133,7 +133,7 @@ static char *certificates_renew(struct context *ctx, const struct user_options *
 		serving_note(ctx, &running);
 	}
 	note_set_or_remove(ctx, NOTE_TLS_UNTIL, until);
-	return until ? certificate_warning(number_or(until, 0), clock_wall_s()) : NULL;
+	return until ? certificate_warning(number_or(until, 0), clock_wall_s()) : nullptr;
 }
 
 void certificates_tend(struct context *ctx, const struct facts *facts)
@@ -148,7 +148,7 @@ void certificates_tend(struct context *ctx, const struct facts *facts)
 	if (!tls_served(ctx).known)
 		earlier_server_note(ctx);
 	/* Its own changes make the next monitor look once more, and so do those that a person makes meanwhile. */
-	(void)note_set(ctx, NOTE_TLS_INPUTS, inputs, NULL);
+	(void)note_set(ctx, NOTE_TLS_INPUTS, inputs, nullptr);
 	if (server_options(ctx, &options, &(struct error){0}))
 		return;
 	_cleanup_free_ char *trouble = certificates_renew(ctx, &options);

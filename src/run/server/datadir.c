@@ -76,7 +76,7 @@ void datadir_tidy(const struct context *ctx)
 {
 	static const char *const names[] = {OWN_UNFINISHED, OWN_INITIALISED};
 	struct error err;
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		if (datadir_has(ctx, names[i]) && tree_remove(ctx->config.datadir, names[i], &err))
 			log_warning("%s", err.sentence);
 }
@@ -94,7 +94,7 @@ void stamp_unused(const char *before, char ret[static 17])
 
 int replacement_count(struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *before = NULL, *now = NULL;
+	_cleanup_free_ char *before = nullptr, *now = nullptr;
 	uint64_t count = 0;
 	if (note_read(ctx, NOTE_REPLACED, &before, err))
 		return -1;
@@ -118,7 +118,7 @@ int aside_make(int datadir, const char *directory, const char *stamp, int *ret_f
 static bool aside_unmake(int datadir, const char *directory, const char *stamp)
 {
 	int above = -1;
-	bool removed = dir_enter(datadir, directory, &above, NULL) == 0 && unlinkat(above, stamp, AT_REMOVEDIR) == 0;
+	bool removed = dir_enter(datadir, directory, &above, nullptr) == 0 && unlinkat(above, stamp, AT_REMOVEDIR) == 0;
 	close(above);
 	return removed;
 }
@@ -150,7 +150,7 @@ static void history_extend(const struct context *ctx, const char *before, const 
 static void stamp_choose(const struct context *ctx, const char *directory, char ret[static 17])
 {
 	_cleanup_free_ char *leaving = str_printf(FILLING_LEAVING "%s\n", directory), *above = str_printf("%s/", directory),
-			    *begun = filling_says(ctx, leaving) ? note_get(ctx, NOTE_ASIDE) : NULL,
+			    *begun = filling_says(ctx, leaving) ? note_get(ctx, NOTE_ASIDE) : nullptr,
 			    *before = str_printf("%s/%s", ctx->config.datadir, above);
 	if (str_starts(begun, above) && strlen(begun) == strlen(above) + 16)
 		snprintf(ret, 17, "%s", begun + strlen(above));
@@ -168,7 +168,7 @@ int datadir_set_aside(struct context *ctx, const char *directory, const struct a
 	stamp_choose(ctx, directory, stamp);
 	/* The notes first. One says that there may be something to be removed, the other that what is here may no longer be all of it. */
 	_cleanup_free_ char *leaving = str_printf(FILLING_LEAVING "%s\n", directory), *place = str_printf("%s/%s", directory, stamp),
-			    *marked = NULL, *history = note_get(ctx, NOTE_REBUILD_HISTORY);
+			    *marked = nullptr, *history = note_get(ctx, NOTE_REBUILD_HISTORY);
 	bool lasts = !str_equal(directory, OWN_UNFINISHED);
 	/* Without the note, what stands there was not replaced by this cluster. */
 	bool unowned = lasts && note_exists(ctx, NOTE_ASIDE) != PRESENCE_YES;
@@ -185,12 +185,12 @@ int datadir_set_aside(struct context *ctx, const char *directory, const struct a
 		close(aside);
 		/* That directory may be what is in the way, so the next attempt takes a new one. */
 		if (rc && lasts)
-			(void)store_write_durably(ctx, ctx->aside_file, "", NULL);
+			(void)store_write_durably(ctx, ctx->aside_file, "", nullptr);
 		/* It is empty: all of the data is where it was, and is what it was. */
 		if (rc && aside_unmake(datadir, directory, stamp)) {
-			(void)(marked ? store_write_durably(ctx, ctx->filling_marker, marked, NULL)
-				      : file_remove(ctx->filling_marker, NULL));
-			(void)store_write_durably(ctx, note_path(ctx, NOTE_REBUILD_HISTORY), history ? history : "", NULL);
+			(void)(marked ? store_write_durably(ctx, ctx->filling_marker, marked, nullptr)
+				      : file_remove(ctx->filling_marker, nullptr));
+			(void)store_write_durably(ctx, note_path(ctx, NOTE_REBUILD_HISTORY), history ? history : "", nullptr);
 		}
 	}
 	if (rc)

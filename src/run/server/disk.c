@@ -69,7 +69,7 @@ static uint64_t number(const struct fields *fields, const char *key)
 
 static bool trial_read(const char *path, struct trial *ret)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct fields fields = {0};
 	struct error ignored;
 	char *directory;
@@ -137,7 +137,7 @@ static bool try_one(const struct errand *errand, struct trial *trial, const char
 	if (trial->counted && trial->requests)
 		store_remove(note);
 	else if (trial->counted && !trial->number)
-		(void)store_write(errand->ctx, note, "", NULL);
+		(void)store_write(errand->ctx, note, "", nullptr);
 	trial->counted = trial->counted && trial->requests;
 	trial->ended = true;
 	bool goes_on =
@@ -175,7 +175,7 @@ void disk_ask(struct context *ctx, bool anew)
 	struct error err;
 	struct sql_rows rows = {0};
 	struct errand errand = {.ctx = ctx, .directories = {ctx->config.datadir}};
-	_cleanup_free_ char *binlogs = NULL;
+	_cleanup_free_ char *binlogs = nullptr;
 	if (is_asked(ctx))
 		return;
 	if (account_ids(ctx->config.user, ctx->config.group, &errand.uid, &errand.gid, &err) || store_make(ctx, STORE_BOOT, &err) ||
@@ -183,10 +183,10 @@ void disk_ask(struct context *ctx, bool anew)
 		return;
 	/* A server whose disk is ill may not say where they are. */
 	binlogs = note_get(ctx, NOTE_BINLOG_LIST);
-	if (!binlogs && ctx->sql && context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &err, NULL) == SQL_OK)
+	if (!binlogs && ctx->sql && context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &err, nullptr) == SQL_OK)
 		binlogs = str_dup(sql_value(&rows, 0, "list"));
 	sql_rows_clear(&rows);
-	char *slash = binlogs && *binlogs == '/' ? strrchr(binlogs, '/') : NULL;
+	char *slash = binlogs && *binlogs == '/' ? strrchr(binlogs, '/') : nullptr;
 	if (slash && slash != binlogs) {
 		*slash = '\0';
 		errand.directories[1] = binlogs;
@@ -283,7 +283,7 @@ void disk_observe(const struct context *ctx, struct disk_facts *ret)
 
 void disk_look(const struct context *ctx, struct facts *facts)
 {
-	str_set(&facts->disk.directory, NULL);
+	str_set(&facts->disk.directory, nullptr);
 	facts->disk = (struct disk_facts){0};
 	disk_observe(ctx, &facts->disk);
 }
@@ -359,7 +359,7 @@ char *disk_trouble(struct context *ctx)
 {
 	enum disk_state state;
 	struct verdict verdict = disk_try_now(ctx, &state);
-	return verdict.step == STEP_DONE ? str_dup(verdict.reason) : NULL;
+	return verdict.step == STEP_DONE ? str_dup(verdict.reason) : nullptr;
 }
 
 struct verdict disk_refusal(struct context *ctx)

@@ -56,8 +56,9 @@ static void thread_write(const struct scene *scene, const char *thread)
 	static const char *const files[] = {"comm", "wchan", "syscall", "stack"};
 	struct error ignored;
 	fprintf(scene->out, "\nthread %s\n", thread);
-	for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
-		_cleanup_free_ char *path = str_printf("/proc/%d/task/%s/%s", (int)scene->ctx->server.pid, thread, files[i]), *text = NULL;
+	for (size_t i = 0; i < countof(files); i++) {
+		_cleanup_free_ char *path = str_printf("/proc/%d/task/%s/%s", (int)scene->ctx->server.pid, thread, files[i]),
+				    *text = nullptr;
 		if (file_read(path, 16384, &text, &ignored) == 0 && text)
 			fprintf(scene->out, "%s: %s%s", files[i], text, strchr(text, '\n') ? "" : "\n");
 	}
@@ -69,7 +70,7 @@ static void threads_write(const struct scene *scene)
 	DIR *dir = opendir(path);
 	const struct dirent *entry;
 	fprintf(scene->out, "\n== Its threads, as the kernel sees them\n");
-	for (int count = 0; dir && count < THREADS && (entry = readdir(dir)) != NULL;)
+	for (int count = 0; dir && count < THREADS && (entry = readdir(dir)) != nullptr;)
 		if (*entry->d_name != '.') {
 			thread_write(scene, entry->d_name);
 			count++;
@@ -85,12 +86,12 @@ static void sessions_write(const struct scene *scene)
 	struct sql_rows rows = {0};
 	struct error err;
 	fprintf(scene->out, "\n== Its sessions\n");
-	if (context_query(scene->ctx, scene->ctx->sql, STATEMENT_SESSION_LIST, &rows, &err, NULL) != SQL_OK)
+	if (context_query(scene->ctx, scene->ctx->sql, STATEMENT_SESSION_LIST, &rows, &err, nullptr) != SQL_OK)
 		fprintf(scene->out, "%s\n", err.sentence);
 	for (size_t row = 0; row < rows.rows; row++)
-		for (size_t i = 0; i < ARRAY_LENGTH(columns); i++) {
+		for (size_t i = 0; i < countof(columns); i++) {
 			const char *value = sql_value(&rows, row, columns[i]);
-			fprintf(scene->out, "%s%s", value ? value : "-", i + 1 < ARRAY_LENGTH(columns) ? "\t" : "\n");
+			fprintf(scene->out, "%s%s", value ? value : "-", i + 1 < countof(columns) ? "\t" : "\n");
 		}
 	sql_rows_clear(&rows);
 	fflush(scene->out);
@@ -116,7 +117,7 @@ char *engine_without_statements(const char *status)
 		begins = !ends && is_ruler(line, length);
 		if (title) {
 			keeps = false;
-			for (size_t i = 0; i < ARRAY_LENGTH(wanted); i++)
+			for (size_t i = 0; i < countof(wanted); i++)
 				keeps = keeps || (strlen(wanted[i]) == length && strncmp(line, wanted[i], length) == 0);
 		}
 		if (keeps && !ends && !begins)
@@ -130,7 +131,7 @@ static void engine_write(const struct scene *scene)
 	struct sql_rows rows = {0};
 	struct error err;
 	fprintf(scene->out, "\n== Its engine\n");
-	if (context_query(scene->ctx, scene->ctx->sql, STATEMENT_ENGINE, &rows, &err, NULL) == SQL_OK) {
+	if (context_query(scene->ctx, scene->ctx->sql, STATEMENT_ENGINE, &rows, &err, nullptr) == SQL_OK) {
 		const char *status = sql_value(&rows, 0, "Status");
 		_cleanup_free_ char *text = engine_without_statements(status ? status : "");
 		fputs(text, scene->out);
@@ -144,13 +145,13 @@ static void engine_write(const struct scene *scene)
 static bool stacks_of(const struct scene *scene, char *const *argv)
 {
 	const struct proc_helper helper = {.argv = argv, .input = -1};
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = nullptr;
 	struct error err;
 	if (path_exists(argv[0]) != PRESENCE_YES)
 		return false;
 	fprintf(scene->out, "\n== Its threads, by %s\n", argv[0]);
 	fflush(scene->out);
-	if (proc_help(&helper, clock_now_ms() + STACKS_MS, NULL, &text, NULL, &err))
+	if (proc_help(&helper, clock_now_ms() + STACKS_MS, nullptr, &text, nullptr, &err))
 		fprintf(scene->out, "%s\n", err.sentence);
 	fputs(text ? text : "", scene->out);
 	return true;
@@ -160,7 +161,7 @@ static bool stacks_of(const struct scene *scene, char *const *argv)
 static void stacks_write(const struct scene *scene)
 {
 	_cleanup_free_ char *pid = str_printf("%d", (int)scene->ctx->server.pid);
-	char *const elfutils[] = {(char *)"/usr/bin/eu-stack", (char *)"-p", pid, NULL};
+	char *const elfutils[] = {(char *)"/usr/bin/eu-stack", (char *)"-p", pid, nullptr};
 	char *const debugger[] = {(char *)"/usr/bin/gdb",
 				  (char *)"-nx",
 				  (char *)"-batch",
@@ -170,7 +171,7 @@ static void stacks_write(const struct scene *scene)
 				  (char *)"set print frame-arguments none",
 				  (char *)"-ex",
 				  (char *)"thread apply all backtrace",
-				  NULL};
+				  nullptr};
 	if (!stacks_of(scene, elfutils))
 		(void)stacks_of(scene, debugger);
 }
@@ -181,16 +182,16 @@ static void scene_write(void *data)
 	struct context *ctx = scene->ctx;
 	struct error ignored;
 	char when[40] = "";
-	time_t now = time(NULL);
+	time_t now = time(nullptr);
 	struct tm tm;
 	/* The action's connections are not this process's, and must end with the action. */
 	(void)kernel_close_range(3, scene->end - 1);
 	(void)kernel_close_range(scene->end + 1, INT_MAX);
-	ctx->sql = NULL;
+	ctx->sql = nullptr;
 	older_move(ctx);
 	_cleanup_free_ char *path = path_of(ctx, 1);
 	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	scene->out = fd >= 0 ? fdopen(fd, "w") : NULL;
+	scene->out = fd >= 0 ? fdopen(fd, "w") : nullptr;
 	if (!scene->out)
 		return;
 	if (gmtime_r(&now, &tm))

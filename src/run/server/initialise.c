@@ -28,12 +28,12 @@
 static char *schema_find(const struct context *ctx)
 {
 	static const char *const own[] = {DATADIR_HEART, "performance_schema", "sys", "test", "lost+found"};
-	char *found = NULL;
+	char *found = nullptr;
 	DIR *dir = opendir(ctx->config.datadir);
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry && !found; entry = readdir(dir)) {
+	for (struct dirent *entry = dir ? readdir(dir) : nullptr; entry && !found; entry = readdir(dir)) {
 		_cleanup_free_ char *path = in_datadir(ctx, entry->d_name);
 		bool ours = *entry->d_name == '.' || *entry->d_name == '#' || dir_is_empty(path) == PRESENCE_UNKNOWN;
-		for (size_t i = 0; i < ARRAY_LENGTH(own); i++)
+		for (size_t i = 0; i < countof(own); i++)
 			ours = ours || str_equal(entry->d_name, own[i]);
 		if (!ours)
 			found = str_dup(entry->d_name);
@@ -65,7 +65,7 @@ static int old_mark_judge(struct context *ctx, struct error *err)
 	_cleanup_free_ char *schema = schema_find(ctx);
 	if (schema)
 		return whose(note_path(ctx, NOTE_INIT_MARKER), schema, "an initialisation", err);
-	if (dir_is_empty(ctx->config.datadir) != PRESENCE_YES && datadir_set_aside(ctx, OWN_DAMAGED, NULL, err))
+	if (dir_is_empty(ctx->config.datadir) != PRESENCE_YES && datadir_set_aside(ctx, OWN_DAMAGED, nullptr, err))
 		return -1;
 	return file_remove(note_path(ctx, NOTE_INIT_MARKER), err);
 }
@@ -75,10 +75,10 @@ static const char *install_db_find(void)
 {
 	static const char *const places[] = {"/usr/bin/mariadb-install-db", "/usr/bin/mysql_install_db",
 					     "/usr/local/bin/mariadb-install-db"};
-	for (size_t i = 0; i < ARRAY_LENGTH(places); i++)
+	for (size_t i = 0; i < countof(places); i++)
 		if (path_exists(places[i]) == PRESENCE_YES)
 			return places[i];
-	return NULL;
+	return nullptr;
 }
 
 enum {
@@ -110,7 +110,7 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 	_cleanup_(user_options_clear) struct user_options options = {0};
 	bool mariadb = ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
 	const char *program = mariadb ? install_db_find() : ctx->config.binary;
-	_cleanup_free_ char *out = NULL, *errors = NULL, *cause = NULL;
+	_cleanup_free_ char *out = nullptr, *errors = nullptr, *cause = nullptr;
 	int status = 0;
 	if (!program)
 		return error_set(err, OCF_ERR_INSTALLED, "mariadb-install-db is not installed: it initialises data directories");
@@ -170,7 +170,7 @@ int old_binlogs_unlist(struct context *ctx, struct error *err)
 	if (datadir_is_as_noted(ctx, err))
 		return -1;
 	clock_stamp(stamp);
-	for (size_t i = 0; i < ARRAY_LENGTH(notes); i++) {
+	for (size_t i = 0; i < countof(notes); i++) {
 		_cleanup_free_ char *old = str_printf("%s.%s", notes[i], stamp),
 				    *dir = str_ndup(notes[i], (size_t)(strrchr(notes[i], '/') - notes[i]) + 1);
 		if (path_exists(notes[i]) == PRESENCE_NO)
@@ -269,8 +269,9 @@ int server_secure(struct context *ctx, struct error *err)
 	/* Other data has been put in the place of what we had made: its accounts are not ours to change. */
 	if (outcome == SQL_DENIED)
 		return file_remove(marker, err);
-	if (outcome != SQL_OK || context_do(ctx, STATEMENT_NO_BINLOG, err, NULL) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) ||
-	    context_do(ctx, STATEMENT_SECURE_ROOT, err, NULL) || context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL))
+	if (outcome != SQL_OK || context_do(ctx, STATEMENT_NO_BINLOG, err, nullptr) ||
+	    context_do(ctx, STATEMENT_AGENT_WRITES, err, nullptr) || context_do(ctx, STATEMENT_SECURE_ROOT, err, nullptr) ||
+	    context_do(ctx, STATEMENT_CLOSE_WRITES, err, nullptr))
 		return -1;
 	context_disconnect(ctx);
 	return file_remove(marker, err);

@@ -24,7 +24,7 @@ static bool is_own(const char *name)
 	const char *dot = strrchr(name, '.');
 	if (!dot || dot == name || str_equal(name, "auto.cnf") || str_equal(name, "backup-my.cnf"))
 		return false;
-	for (size_t i = 0; i < ARRAY_LENGTH(endings); i++)
+	for (size_t i = 0; i < countof(endings); i++)
 		if (str_equal(dot, endings[i]))
 			return true;
 	return false;
@@ -34,12 +34,12 @@ static bool is_own(const char *name)
 static void newest_find(int datadir, const char *above, char **newest_name, int *newest)
 {
 	int fd = -1;
-	DIR *dir = dir_enter(datadir, above, &fd, NULL) == 0 && fd >= 0 ? fdopendir(fd) : NULL;
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
+	DIR *dir = dir_enter(datadir, above, &fd, nullptr) == 0 && fd >= 0 ? fdopendir(fd) : nullptr;
+	for (struct dirent *entry = dir ? readdir(dir) : nullptr; entry; entry = readdir(dir)) {
 		int aside = -1;
 		/* People put theirs there, too: "old" would come behind every time. */
 		if (strspn(entry->d_name, "0123456789") != strlen("20261227") ||
-		    (*newest_name && strcmp(entry->d_name, *newest_name) <= 0) || dir_enter(fd, entry->d_name, &aside, NULL))
+		    (*newest_name && strcmp(entry->d_name, *newest_name) <= 0) || dir_enter(fd, entry->d_name, &aside, nullptr))
 			continue;
 		if (*newest >= 0)
 			close(*newest);
@@ -52,7 +52,7 @@ static void newest_find(int datadir, const char *above, char **newest_name, int 
 
 static int newest_aside(int datadir)
 {
-	_cleanup_free_ char *name = NULL;
+	_cleanup_free_ char *name = nullptr;
 	int aside = -1;
 	newest_find(datadir, OWN_REPLACED, &name, &aside);
 	newest_find(datadir, OWN_DAMAGED, &name, &aside);
@@ -62,9 +62,9 @@ static int newest_aside(int datadir)
 /* SET PERSIST beats the command line: with a variable that the agent sets no server would be launched. */
 static bool is_refused(int aside)
 {
-	_cleanup_free_ char *path = str_printf("/proc/self/fd/%d/" PERSISTED, aside), *text = NULL;
+	_cleanup_free_ char *path = str_printf("/proc/self/fd/%d/" PERSISTED, aside), *text = nullptr;
 	struct error err;
-	const char *variable = NULL;
+	const char *variable = nullptr;
 	if (file_read(path, 1 << 20, &text, &err) == 0 && text)
 		variable = option_persisted(text);
 	if (variable)
@@ -82,8 +82,8 @@ static void file_return(int from, int to, const char *name)
 void own_files_return(const struct context *ctx)
 {
 	int to = directory_resolve(AT_FDCWD, ctx->config.datadir), from = newest_aside(to);
-	DIR *dir = from >= 0 && to >= 0 ? fdopendir(from) : NULL;
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir))
+	DIR *dir = from >= 0 && to >= 0 ? fdopendir(from) : nullptr;
+	for (struct dirent *entry = dir ? readdir(dir) : nullptr; entry; entry = readdir(dir))
 		if (is_own(entry->d_name) && !(str_equal(entry->d_name, PERSISTED) && is_refused(from)))
 			file_return(from, to, entry->d_name);
 	if (dir)

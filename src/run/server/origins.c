@@ -40,7 +40,7 @@ static void origin_note(struct user_options *options, const char *said, const ch
 static bool group_is_served(const char *name)
 {
 	static const char *const groups[] = {"mysqld", "server", "mariadb", "mariadbd", "client-server", "galera"};
-	for (size_t i = 0; i < ARRAY_LENGTH(groups); i++) {
+	for (size_t i = 0; i < countof(groups); i++) {
 		size_t n = strlen(groups[i]);
 		if (strncasecmp(name, groups[i], n) == 0 && name[n + strspn(name + n, "-.0123456789 ")] == ']')
 			return true;
@@ -59,7 +59,7 @@ static void included_search(struct search *search, const char *line)
 		n--;
 	_cleanup_free_ char *pattern = str_printf("%.*s%s", (int)n, name, str_starts(line, "!includedir") ? "/*.cnf" : "");
 	glob_t paths = {0};
-	if (n && glob(pattern, GLOB_NOMAGIC, NULL, &paths) == 0)
+	if (n && glob(pattern, GLOB_NOMAGIC, nullptr, &paths) == 0)
 		for (size_t i = 0; i < paths.gl_pathc; i++)
 			file_search(search, paths.gl_pathv[i]);
 	globfree(&paths);
@@ -67,14 +67,14 @@ static void included_search(struct search *search, const char *line)
 
 static void file_search(struct search *search, const char *path)
 {
-	_cleanup_free_ char *text = NULL;
-	char *rest = NULL;
+	_cleanup_free_ char *text = nullptr;
+	char *rest = nullptr;
 	bool served = false;
 	if (search->paths && search->files < FILES_MAX)
 		words_add_one(search->paths, path);
-	if (search->files++ >= FILES_MAX || file_read(path, FILE_BYTES, &text, NULL) || !text)
+	if (search->files++ >= FILES_MAX || file_read(path, FILE_BYTES, &text, nullptr) || !text)
 		return;
-	for (const char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+	for (const char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(nullptr, "\n", &rest)) {
 		line += strspn(line, BLANKS);
 		if (*line == '[') {
 			served = group_is_served(line + 1);
@@ -131,8 +131,8 @@ int origins_check_line_ends(const struct config *config, struct error *err)
 	_cleanup_(words_clear) struct words paths = {0};
 	origins_list(config, &paths);
 	for (size_t i = 0; i < paths.count; i++) {
-		_cleanup_free_ char *text = NULL;
-		(void)file_read(paths.items[i], FILE_BYTES, &text, NULL);
+		_cleanup_free_ char *text = nullptr;
+		(void)file_read(paths.items[i], FILE_BYTES, &text, nullptr);
 		if (text && hides_lines(text))
 			return error_because(err, REASON_OPTION_CONFLICT, OCF_ERR_ARGS,
 					     "lines of %s end with CR alone, and the server takes them for one line: save it with LF",

@@ -52,7 +52,7 @@ static char *origin_of_cause(const struct config *config, const struct user_opti
 /* The server reads its command line and the option file, and ends. MySQL's --help passes over what it does not know. */
 static int program_foresee(struct context *ctx, const struct user_options *options, struct error *err)
 {
-	_cleanup_free_ char *errors = NULL;
+	_cleanup_free_ char *errors = nullptr;
 	int status = 0;
 	char **argv = server_argv(&ctx->config, ctx->dialect, options, LAUNCH_PLAIN);
 	/* What is wrong is to be read here, and not in its log. */
@@ -61,7 +61,7 @@ static int program_foresee(struct context *ctx, const struct user_options *optio
 			str_set(&argv[i], ctx->dialect->says_source ? "--validate-config" : "--help");
 	if (!ctx->dialect->says_source)
 		argv = argv_append(argv, "--verbose");
-	int rc = server_program_ask(&ctx->config, argv, 10000, &status, NULL, &errors, err);
+	int rc = server_program_ask(&ctx->config, argv, 10000, &status, nullptr, &errors, err);
 	argv_free(argv);
 	if (rc || status == 0)
 		return rc;
@@ -126,7 +126,7 @@ void shortfalls_add(struct shortfalls *shortfalls, const char *name, const struc
 	for (size_t i = 0; i < shortfalls->count; i++)
 		if (str_equal(shortfalls->items[i].why.sentence, why->sentence))
 			return;
-	if (shortfalls->count == ARRAY_LENGTH(shortfalls->items))
+	if (shortfalls->count == countof(shortfalls->items))
 		return;
 	struct shortfall *added = &shortfalls->items[shortfalls->count++];
 	snprintf(added->name, sizeof(added->name), "%s", name);
@@ -137,7 +137,7 @@ void shortfalls_add(struct shortfalls *shortfalls, const char *name, const struc
 static void supervisor_shortfall_add(struct shortfalls *shortfalls, const struct error *why)
 {
 	const char *units = strstr(why->sentence, "--now ");
-	const char *first = units ? units + strlen("--now ") : NULL;
+	const char *first = units ? units + strlen("--now ") : nullptr;
 	_cleanup_free_ char *name = first ? str_printf("unit %.*s", (int)strcspn(first, " :"), first) : str_dup("another server");
 	shortfalls_add(shortfalls, name, why);
 }
@@ -150,7 +150,7 @@ void shortfalls_find(struct context *ctx, struct shortfalls *shortfalls)
 		shortfalls_add(shortfalls, ctx->config.credentials, &why);
 	/* The other checks of the server would stop at the credentials. */
 	char *credentials = ctx->config.credentials;
-	ctx->config.credentials = NULL;
+	ctx->config.credentials = nullptr;
 	if (server_foresee(ctx, &why))
 		shortfalls_add(shortfalls, why.reason == REASON_NOT_REACHABLE ? "bind-address" : "the server's settings", &why);
 	ctx->config.credentials = credentials;

@@ -50,7 +50,7 @@ static int source_files_mend(const struct context *ctx, struct error *err)
 {
 	static const char *const names[] = {"master.info", "relay-log.info"};
 	bool torn = false;
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", ctx->config.datadir, names[i]);
 		_cleanup_(file_unmap) struct file_map map = {0};
 		if (path_exists(path) == PRESENCE_NO)
@@ -60,7 +60,7 @@ static int source_files_mend(const struct context *ctx, struct error *err)
 		/* It is no text when the disk has zeroes where the content was to be. */
 		torn = torn || !map.size || map.bytes[0] < '0' || map.bytes[0] > '9' || memchr(map.bytes, 0, map.size);
 	}
-	for (size_t i = 0; torn && i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; torn && i < countof(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", ctx->config.datadir, names[i]);
 		log_warning("removes %s: a power cut has left it without its content", path);
 		if (file_remove(path, err))
@@ -74,21 +74,21 @@ static int replica_side_on(struct context *ctx, struct error *err)
 {
 	if (ctx->dialect->from.flavour != GTID_FLAVOUR_MARIADB)
 		return 0;
-	return context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", "ON", NULL);
+	return context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", "ON", nullptr);
 }
 
 /* SET PERSIST beats the command line, which has this value too. If this fails, the monitors say that the server is not power-safe. */
 static void event_sync_on(struct context *ctx)
 {
 	if (ctx->config.power_safe && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
-		(void)context_do(ctx, STATEMENT_SET_VARIABLE, &(struct error){0}, "name", "sync_relay_log", "value", "1", NULL);
+		(void)context_do(ctx, STATEMENT_SET_VARIABLE, &(struct error){0}, "name", "sync_relay_log", "value", "1", nullptr);
 }
 
 /* SET PERSIST beats the command line here too. If this fails, `systole check` names the format. */
 static void format_set(struct context *ctx, const char *format)
 {
 	if (format && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
-		(void)context_do(ctx, STATEMENT_SET_VARIABLE, &(struct error){0}, "name", "binlog_format", "value", format, NULL);
+		(void)context_do(ctx, STATEMENT_SET_VARIABLE, &(struct error){0}, "name", "binlog_format", "value", format, nullptr);
 }
 
 /* A time zone with a name stands in tables of the server's, which are empty in new data until somebody fills them, and no server starts without.
@@ -97,7 +97,7 @@ static char *zone_of(const struct user_options *options)
 {
 	const char *name = user_options_get(options, "default_time_zone");
 	_cleanup_free_ char *file = str_printf("/usr/share/zoneinfo/%s", name ? name : "");
-	return !str_empty(name) && path_exists(file) == PRESENCE_YES ? str_printf("TZ=%s", name) : NULL;
+	return !str_empty(name) && path_exists(file) == PRESENCE_YES ? str_printf("TZ=%s", name) : nullptr;
 }
 
 static int ended_early(struct context *ctx, struct error *err)
@@ -180,12 +180,12 @@ static int launch(struct context *ctx, enum launch_as as, bool sandboxed, struct
 					   .gid = gid,
 					   .log = ctx->config.log,
 					   .directory = ctx->config.datadir,
-					   .zone = ctx->zone_missing ? zone : NULL,
+					   .zone = ctx->zone_missing ? zone : nullptr,
 					   .lock_fd = lock,
 					   .owns_filter = ctx->config.power_safe,
 					   .marker = ctx->server_marker,
 					   .scope = scope,
-					   .read_only = sandboxed ? sandbox.read_only : NULL,
+					   .read_only = sandboxed ? sandbox.read_only : nullptr,
 					   .hidden = sandbox.hidden};
 	int rc = proc_launch(&server, &ctx->server, err);
 	ctx->starts_failed += rc != 0;
@@ -197,7 +197,7 @@ static int launch(struct context *ctx, enum launch_as as, bool sandboxed, struct
 	parameters_launched(ctx);
 	certificates_loaded(ctx, &serving);
 	_cleanup_free_ char *lines = origins_lines(&ctx->config);
-	(void)store_write(ctx, ctx->lines_file, lines, NULL);
+	(void)store_write(ctx, ctx->lines_file, lines, nullptr);
 	store_remove(ctx->edited_file);
 	note_remove(ctx, NOTE_OUTDATED);
 	struct error misread;
@@ -256,11 +256,11 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 
 void server_edits_note(const struct context *ctx)
 {
-	_cleanup_free_ char *then = store_read(ctx->lines_file, 1 << 20), *now = then ? origins_lines(&ctx->config) : NULL;
+	_cleanup_free_ char *then = store_read(ctx->lines_file, 1 << 20), *now = then ? origins_lines(&ctx->config) : nullptr;
 	if (str_equal(then, now))
 		store_remove(ctx->edited_file);
 	else
-		(void)store_write(ctx, ctx->edited_file, "", NULL);
+		(void)store_write(ctx, ctx->edited_file, "", nullptr);
 }
 
 /* Returns a text that changes with all on which the check of the command line depends, except the option files. The caller frees. */
@@ -304,7 +304,7 @@ int server_shutdown(struct context *ctx, struct error *err)
 	ctx->shutdown_sent = true;
 	/* Whether it works or not, the server goes down now. */
 	if (ctx->sql && dialect_statement(ctx->dialect, STATEMENT_TURN_AWAY))
-		(void)context_run(ctx, ctx->sql, STATEMENT_TURN_AWAY, &ignored, NULL);
+		(void)context_run(ctx, ctx->sql, STATEMENT_TURN_AWAY, &ignored, nullptr);
 	/* One that was found without its marker has one from here on: what it works in may be looked at when it has ended. */
 	if (store_make(ctx, STORE_BOOT, &ignored) == 0)
 		(void)proc_marker_write(ctx->server_marker, &ctx->server, &ignored);

@@ -29,18 +29,18 @@
 /* What the user has said, in the file and then on the command line, where the last word counts. */
 int server_options(struct context *ctx, struct user_options *ret, struct error *err)
 {
-	_cleanup_free_ char *file = str_printf("--defaults-file=%s", ctx->config.config), *out = NULL, *errors = NULL;
-	char *const argv[] = {ctx->config.binary, file, (char *)"--print-defaults", NULL};
+	_cleanup_free_ char *file = str_printf("--defaults-file=%s", ctx->config.config), *out = nullptr, *errors = nullptr;
+	char *const argv[] = {ctx->config.binary, file, (char *)"--print-defaults", nullptr};
 	const struct proc_helper helper = {.argv = argv, .input = -1};
 	int status = 0;
-	str_set(&ctx->options_said, NULL);
+	str_set(&ctx->options_said, nullptr);
 	if (proc_help(&helper, clock_now_ms() + 10000, &status, &out, &errors, err))
 		return -1;
 	/* MariaDB names file and line, and then says that it gives up. */
-	char *gives_up = errors ? strstr(errors, "\nFatal error in defaults handling") : NULL;
+	char *gives_up = errors ? strstr(errors, "\nFatal error in defaults handling") : nullptr;
 	if (gives_up)
 		*gives_up = '\0';
-	_cleanup_free_ char *cause = status ? text_cause(errors) : NULL;
+	_cleanup_free_ char *cause = status ? text_cause(errors) : nullptr;
 	if (status != 0) {
 		error_because(err, REASON_OPTION_CONFLICT, OCF_ERR_ARGS, "parameter config: %.300s: the server cannot read %s",
 			      cause ? cause : "no message", ctx->config.config);
@@ -82,10 +82,10 @@ static int user_options_accept(struct context *ctx, const struct user_options *o
 /* SET PERSIST beats the command line: a server could start writable. */
 static int persisted_check(struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *path = str_printf("%s/mysqld-auto.cnf", ctx->config.datadir), *text = NULL;
+	_cleanup_free_ char *path = str_printf("%s/mysqld-auto.cnf", ctx->config.datadir), *text = nullptr;
 	if (file_read(path, 1024 * 1024, &text, err))
 		return -1;
-	const char *name = text ? option_persisted(text) : NULL;
+	const char *name = text ? option_persisted(text) : nullptr;
 	if (!name)
 		return 0;
 	_cleanup_free_ char *remedy = str_printf("To remove it: start the server by hand, RESET PERSIST %s, stop it", name);
@@ -103,7 +103,7 @@ static int paths_check(const struct context *ctx, uid_t uid, struct error *err)
 	if (path_exists(ctx->config.config) != PRESENCE_YES)
 		return error_because(err, REASON_NOT_INSTALLED, OCF_ERR_INSTALLED,
 				     "parameter config: %s is not there: create it, or name the server's option file", ctx->config.config);
-	_cleanup_free_ char *options = NULL;
+	_cleanup_free_ char *options = nullptr;
 	if (file_read(ctx->config.config, 1024 * 1024, &options, err)) {
 		err->code = OCF_ERR_ARGS; /* a directory: the server takes it for an empty file */
 		return error_wrap(err, "parameter config");
@@ -135,7 +135,7 @@ static int certificates_there(const struct config *config, struct error *err)
 	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(config);
 	_cleanup_free_ char *key = cluster_key_path();
 	bool will_be_made = config->tls != TLS_OFF && ca.signs_servers && (ca.secret || key);
-	for (size_t i = 0; !will_be_made && i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; !will_be_made && i < countof(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", config->certificates, names[i]);
 		if (path_exists(path) != PRESENCE_YES)
 			return error_because(err, REASON_CERTIFICATE, OCF_ERR_ARGS,
@@ -190,7 +190,7 @@ int server_directories(const struct context *ctx, uid_t uid, gid_t gid, struct e
 	/* A fresh disk, mounted: its root belongs to root. It is empty, see paths_check. */
 	if (path_owner(ctx->config.datadir, &owner, &group, err))
 		return -1;
-	if (owner != uid && dir_give(ctx->config.datadir, uid, gid, NULL))
+	if (owner != uid && dir_give(ctx->config.datadir, uid, gid, nullptr))
 		return error_set(err, OCF_ERR_PERM, "%s cannot be chowned to %s", ctx->config.datadir, ctx->config.user);
 	return 0;
 }
@@ -202,14 +202,14 @@ char **argv_append(char **argv, const char *option)
 		count++;
 	argv = mem_grow(argv, count + 2, sizeof(*argv));
 	argv[count] = str_dup(option);
-	argv[count + 1] = NULL;
+	argv[count + 1] = nullptr;
 	return argv;
 }
 
 char **server_tmpdir_add(const struct context *ctx, const struct user_options *options, char **argv)
 {
 	_cleanup_free_ char *resources = store_resources(STORE_LASTING),
-			    *path = strchr(resources, ' ') ? tmpdir_choose(&ctx->config, options) : NULL;
+			    *path = strchr(resources, ' ') ? tmpdir_choose(&ctx->config, options) : nullptr;
 	struct error why;
 	note_remove(ctx, NOTE_TMPDIR);
 	if (!path)
@@ -250,7 +250,7 @@ static char **help_argv(const struct context *ctx, const struct user_options *op
 static int help_read(const struct context *ctx, const struct log_owner *server, char *const *argv, struct log_files *ret, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf options = {0};
-	_cleanup_free_ char *help = NULL, *errors = NULL;
+	_cleanup_free_ char *help = nullptr, *errors = nullptr;
 	int status = 0;
 	strbuf_add(&options, ctx->options_said);
 	for (size_t i = 0; argv[i]; i++)
@@ -301,6 +301,6 @@ int log_files_note(struct context *ctx, struct error *err)
 
 char *log_index_running(const struct context *ctx, const char *shown, enum note_id note)
 {
-	char *noted = shown && path_exists(shown) == PRESENCE_NO ? note_get(ctx, note) : NULL;
+	char *noted = shown && path_exists(shown) == PRESENCE_NO ? note_get(ctx, note) : nullptr;
 	return noted ? noted : str_dup(shown);
 }

@@ -22,11 +22,11 @@ bool promotion_is_over(const struct context *ctx)
 static void publish_attr(struct context *ctx, const char *suffix, const char *file, const char *value, bool urgent)
 {
 	struct error err = {0};
-	_cleanup_free_ char *name = str_printf("%s-%s", ctx->config.instance.resource, suffix), *before = NULL;
+	_cleanup_free_ char *name = str_printf("%s-%s", ctx->config.instance.resource, suffix), *before = nullptr;
 	if (!ctx->config.instance.clustered || file_read(file, 1024, &before, &err) || str_equal(before ? before : "", value) ||
 	    (!urgent && !promotion_is_over(ctx)))
 		return;
-	if (cluster_attr_set(name, *value ? value : NULL, ATTR_TRANSIENT, ctx->deadline_ms, &err) || store_write(ctx, file, value, &err))
+	if (cluster_attr_set(name, *value ? value : nullptr, ATTR_TRANSIENT, ctx->deadline_ms, &err) || store_write(ctx, file, value, &err))
 		attribute_update_failed(ctx, name, file, &err);
 }
 
@@ -47,7 +47,7 @@ void publish_slowed(struct context *ctx, const char *sentence)
 
 void publish_problem(struct context *ctx, const char *message, bool urgent)
 {
-	_cleanup_free_ char *published = message ? note_get(ctx, NOTE_PROBLEM) : NULL, *plain = str_dup(message ? message : "");
+	_cleanup_free_ char *published = message ? note_get(ctx, NOTE_PROBLEM) : nullptr, *plain = str_dup(message ? message : "");
 	bool stands = !str_empty(published) && !str_equal(published, ATTRIBUTE_UNSURE);
 	if (stands)
 		return;

@@ -27,7 +27,7 @@ void storage_wait_with(storage_waiting *callback, void *data)
 
 bool storage_waits(void)
 {
-	return waiting != NULL;
+	return waiting != nullptr;
 }
 
 int storage_check(struct error *err)
@@ -56,12 +56,13 @@ bool store_answers(void)
 {
 	if (!probe_dir)
 		return true;
-	return rclone_ask((struct rclone){.words = {"cat", probe_dir, "--files-from-raw=-", "--no-traverse"}}, probe_name, NULL, NULL) >= 0;
+	return rclone_ask((struct rclone){.words = {"cat", probe_dir, "--files-from-raw=-", "--no-traverse"}}, probe_name, nullptr,
+			  nullptr) >= 0;
 }
 
 bool outage_retry(unsigned int *failures, const struct error *why)
 {
-	if (!waiting || why->code != OCF_ERR_GENERIC || storage_check(NULL))
+	if (!waiting || why->code != OCF_ERR_GENERIC || storage_check(nullptr))
 		return false;
 	if (store_answers()) {
 		clock_pause_ms(PAUSE_MS);

@@ -82,7 +82,7 @@ static char **argv_make(const struct rclone *call)
 	    "--progress=false"}; /* the site may ask for it, and rclone prints it among the data */
 	char **argv = argv_append(mem_alloc(sizeof(*argv)), "/usr/bin/env");
 	_cleanup_(names_clear) struct names site = {0};
-	(void)site_environment_read(&site, NULL); /* the run itself reports a bad file */
+	(void)site_environment_read(&site, nullptr); /* the run itself reports a bad file */
 	bool logs = has_variable(&site, "RCLONE_LOG_FILE=/") || has_variable(&site, "RCLONE_SYSLOG=true");
 	argv = exclusions_append(argv, &site, logs);
 	argv = defaults_append(argv, "RCLONE_CONTIMEOUT=10s\nRCLONE_TIMEOUT=2m");
@@ -90,7 +90,7 @@ static char **argv_make(const struct rclone *call)
 	argv = defaults_append(argv, call->lean && economizes ? LEAN_VARIABLES : call->variables);
 	if (path_exists(RCLONE_CONFIG) != PRESENCE_NO)
 		argv = defaults_append(argv, "RCLONE_CONFIG=" RCLONE_CONFIG);
-	for (size_t i = 0; i < ARRAY_LENGTH(program); i++)
+	for (size_t i = 0; i < countof(program); i++)
 		argv = argv_append(argv, program[i]);
 	if (!logs)
 		argv = argv_append(argv, "--quiet");
@@ -107,8 +107,8 @@ static char *cause_of(char *said)
 		said = at;
 	if (strstr(said, "last error was: "))
 		said = strstr(said, "last error was: ") + strlen("last error was: ");
-	for (char *rest = NULL, *word = strtok_r(said, " \t\n", &rest); word && cause.length < QUOTED_MAX;
-	     word = strtok_r(NULL, " \t\n", &rest))
+	for (char *rest = nullptr, *word = strtok_r(said, " \t\n", &rest); word && cause.length < QUOTED_MAX;
+	     word = strtok_r(nullptr, " \t\n", &rest))
 		if (!strstr(word, "://"))
 			strbuf_addf(&cause, "%s%s", cause.length ? " " : "", word);
 	return strbuf_take(&cause);
@@ -119,10 +119,9 @@ struct watching {
 	uint64_t from_ms;
 };
 
-static int run_watch(void *data, const struct proc *helper, struct error *err)
+static int run_watch(void *data, const struct proc *, struct error *err)
 {
 	const struct watching *watching = data;
-	(void)helper;
 	if (clock_now_ms() < watching->from_ms || watching->call->goes_on())
 		return 0;
 	return error_set(err, OCF_ERR_GENERIC, "the store does not answer");
@@ -130,17 +129,17 @@ static int run_watch(void *data, const struct proc *helper, struct error *err)
 
 int rclone_run(const struct rclone *call, struct error *err)
 {
-	_cleanup_free_ char *said = NULL;
+	_cleanup_free_ char *said = nullptr;
 	const char *path = call->words[1];
 	char **argv = argv_make(call);
 	struct watching watching = {call, clock_now_ms() + WATCH_MS};
 	struct proc_helper helper = {.argv = argv, .input = call->input ? call->input : -1, .output = call->output, .site = true};
-	helper.watch = call->goes_on ? run_watch : NULL;
+	helper.watch = call->goes_on ? run_watch : nullptr;
 	helper.watch_ms = WATCH_MS;
 	helper.data = &watching;
 	int status = 0,
 	    rc = proc_help(&helper, clock_now_ms() + (call->streams ? COPY_DEADLINE_MS : LIMIT_MS + call->bytes / LEAST_BYTES_PER_MS),
-			   &status, NULL, &said, err);
+			   &status, nullptr, &said, err);
 	argv_free(argv);
 	if (rc || !status)
 		return rc ? error_wrap(err, "rclone on %s", path) : 0;
@@ -180,14 +179,14 @@ static void dump_free(char **dump)
 /* Returns rclone's configuration, which has secrets, or NULL. */
 static char *dump_read(struct error *err)
 {
-	char *dump = NULL;
+	char *dump = nullptr;
 	(void)rclone_ask((struct rclone){.words = {"config", "dump"}}, "", &dump, err);
 	return dump;
 }
 
 void storage_economize(const char *dir)
 {
-	_cleanup_(dump_free) char *dump = dir && path_is_remote(dir) ? dump_read(NULL) : NULL;
+	_cleanup_(dump_free) char *dump = dir && path_is_remote(dir) ? dump_read(nullptr) : nullptr;
 	economizes = dump && rclone_config_is_s3(dump, dir);
 }
 
@@ -195,7 +194,7 @@ char *rclone_stream_variables(const char *path, uint64_t bytes, const char *scra
 {
 	_cleanup_(dump_free) char *dump = dump_read(err);
 	if (!dump)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *sizes = rclone_config_for_stream(dump, path, bytes, ret_advice);
 	return str_printf("%sTMPDIR=%.*s", sizes, (int)strcspn(scratch, "\n"), scratch);
 }
@@ -205,7 +204,7 @@ static void *stream_run(void *data)
 	struct rclone_stream *stream = data;
 	stream->rc = rclone_run(&stream->call, &stream->err);
 	shutdown(stream->other_end, SHUT_RDWR);
-	return NULL;
+	return nullptr;
 }
 
 /* Starts rclone on a socket. Unlike a pipe, that can be ended while a forked process still has it open. */
@@ -217,7 +216,7 @@ int rclone_stream_open(struct rclone_stream *stream, struct rclone call, bool wr
 	call.streams = true;
 	*stream = (struct rclone_stream){.fd = ends[0], .other_end = ends[1], .call = call};
 	*(writes ? &stream->call.input : &stream->call.output) = ends[1];
-	if (pthread_create(&stream->thread, NULL, stream_run, stream) == 0)
+	if (pthread_create(&stream->thread, nullptr, stream_run, stream) == 0)
 		return 0;
 	close(ends[0]);
 	close(ends[1]);
@@ -228,7 +227,7 @@ int rclone_stream_close(struct rclone_stream *stream, struct error *err)
 {
 	bool abandoned = stream->call.output && recv(stream->fd, &(char){0}, 1, MSG_DONTWAIT) != 0;
 	shutdown(stream->fd, SHUT_RDWR);
-	pthread_join(stream->thread, NULL);
+	pthread_join(stream->thread, nullptr);
 	close(stream->fd);
 	close(stream->other_end);
 	return stream->rc && !abandoned ? error_set(err, stream->err.code, "%s", stream->err.sentence) : 0;

@@ -19,7 +19,7 @@ static bool bytes_pass(struct storage_reader *reader, int from)
 	_cleanup_free_ char *buffer = mem_alloc(BUFFER_BYTES);
 	for (;;) {
 		struct pollfd ends[] = {{.fd = from, .events = POLLIN}, {.fd = reader->other_end}};
-		if (poll(ends, ARRAY_LENGTH(ends), -1) < 0)
+		if (poll(ends, countof(ends), -1) < 0)
 			continue;
 		if (ends[1].revents)
 			return false;
@@ -62,7 +62,7 @@ static void *reader_run(void *data)
 			failures = 0;
 	} while (reader->rc && outage_retry(&failures, &reader->err));
 	shutdown(reader->other_end, SHUT_RDWR);
-	return NULL;
+	return nullptr;
 }
 
 int storage_reader_open(struct storage_reader *reader, const char *path, struct error *err)
@@ -74,7 +74,7 @@ int storage_reader_open(struct storage_reader *reader, const char *path, struct 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends))
 		return error_set(err, OCF_ERR_GENERIC, "no socket to read %s: %s", path, strerror(errno));
 	*reader = (struct storage_reader){.fd = ends[0], .other_end = ends[1], .path = path, .bytes = bytes};
-	if (pthread_create(&reader->thread, NULL, reader_run, reader) == 0)
+	if (pthread_create(&reader->thread, nullptr, reader_run, reader) == 0)
 		return 0;
 	close(ends[0]);
 	close(ends[1]);
@@ -84,7 +84,7 @@ int storage_reader_open(struct storage_reader *reader, const char *path, struct 
 int storage_reader_close(struct storage_reader *reader, struct error *err)
 {
 	shutdown(reader->fd, SHUT_RDWR);
-	pthread_join(reader->thread, NULL);
+	pthread_join(reader->thread, nullptr);
 	close(reader->fd);
 	close(reader->other_end);
 	return reader->rc ? error_set(err, reader->err.code, "%s", reader->err.sentence) : 0;

@@ -59,7 +59,7 @@ static struct remote_listing *listing_known(const char *dir)
 	for (size_t i = cache.listing_count; i-- > 0;)
 		if (str_equal(cache.listings[i].dir, dir))
 			return &cache.listings[i];
-	return NULL;
+	return nullptr;
 }
 
 static struct remote_listing *listing_make(const char *dir)
@@ -103,11 +103,11 @@ static void entry_add(const char *top, char *line)
 /* Lists a directory to a depth. With `rules`, which select directories in it, it lists only those. */
 static int listings_read(const char *dir, const char *depth, const char *rules, struct error *err)
 {
-	const struct rclone call = {.words = {"lsf", dir, "-R", depth, "--format=sp", "--dir-slash=false", *rules ? "--include-from=-" : NULL},
-				    .lean = true};
-	_cleanup_free_ char *text = NULL;
+	const struct rclone call = {
+	    .words = {"lsf", dir, "-R", depth, "--format=sp", "--dir-slash=false", *rules ? "--include-from=-" : nullptr}, .lean = true};
+	_cleanup_free_ char *text = nullptr;
 	struct error why;
-	char *rest = NULL;
+	char *rest = nullptr;
 	if (ask_patiently(call, rules, &text, &why) < 0)
 		outage_note(&why);
 	if (storage_check(err))
@@ -115,7 +115,7 @@ static int listings_read(const char *dir, const char *depth, const char *rules, 
 	size_t first = cache.listing_count;
 	if (!*rules)
 		(void)listing_make(dir);
-	for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line; line = strtok_r(NULL, "\n", &rest))
+	for (char *line = text ? strtok_r(text, "\n", &rest) : nullptr; line; line = strtok_r(nullptr, "\n", &rest))
 		if (!*rules || strchr(line, '/'))
 			entry_add(dir, line);
 	for (size_t i = first; i < cache.listing_count; i++)
@@ -125,7 +125,7 @@ static int listings_read(const char *dir, const char *depth, const char *rules, 
 
 const struct remote_listing *remote_list(const char *dir, struct error *err)
 {
-	return listing_known(dir) || listings_read(dir, "--max-depth=1", "", err) == 0 ? listing_known(dir) : NULL;
+	return listing_known(dir) || listings_read(dir, "--max-depth=1", "", err) == 0 ? listing_known(dir) : nullptr;
 }
 
 void storage_list_ahead(const char *dir, const struct names *paths)
@@ -135,15 +135,15 @@ void storage_list_ahead(const char *dir, const struct names *paths)
 		if (!listing_known(paths->items[i]))
 			strbuf_addf(&rules, "/%s/*\n", basename(paths->items[i]));
 	if (rules.text)
-		(void)listings_read(dir, "--max-depth=2", rules.text, NULL);
+		(void)listings_read(dir, "--max-depth=2", rules.text, nullptr);
 }
 
 static const struct remote_entry *entry_find(const char *path, const struct remote_listing **ret_listing)
 {
 	_cleanup_free_ char *dir = directory_of(path);
 	const struct remote_entry wanted = {.name = basename(path)};
-	const struct remote_listing *listing = *ret_listing = remote_list(dir, NULL);
-	return listing ? bsearch(&wanted, listing->entries, listing->count, sizeof(wanted), entry_order) : NULL;
+	const struct remote_listing *listing = *ret_listing = remote_list(dir, nullptr);
+	return listing ? bsearch(&wanted, listing->entries, listing->count, sizeof(wanted), entry_order) : nullptr;
 }
 
 enum presence remote_find(const char *path, uint64_t *ret_bytes)
@@ -188,7 +188,7 @@ static const struct fetched *fetched_find(const char *path, enum storage_part pa
 	for (size_t i = 0; i < cache.fetched_count; i++)
 		if ((cache.fetched[i].part == part || cache.fetched[i].part == STORAGE_WHOLE) && str_equal(cache.fetched[i].path, path))
 			return &cache.fetched[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Returns a file without a name that has these bytes, or -1. */
@@ -215,11 +215,11 @@ static int fetched_map(const struct fetched *fetched, struct file_map *ret, stru
 static void downloads_remove(void)
 {
 	_cleanup_(names_clear) struct names names = {0};
-	(void)dir_list(DOWNLOADS, &names, NULL);
+	(void)dir_list(DOWNLOADS, &names, nullptr);
 	for (size_t i = 0; i < names.count; i++) {
 		pid_t pid = (pid_t)number_or(names.items[i], 0);
 		if (pid == getpid() || (kill(pid, 0) && errno == ESRCH))
-			(void)tree_remove(DOWNLOADS, names.items[i], NULL);
+			(void)tree_remove(DOWNLOADS, names.items[i], nullptr);
 	}
 }
 
@@ -228,7 +228,7 @@ static void downloads_open(const char *local, const char *path)
 {
 	_cleanup_(names_clear) struct names names = {0};
 	_cleanup_(file_unmap) struct file_map map = {0};
-	if (dir_list(local, &names, NULL) && file_map(local, &map, NULL) == 0)
+	if (dir_list(local, &names, nullptr) && file_map(local, &map, nullptr) == 0)
 		fetched_add(path, STORAGE_WHOLE, map.bytes, map.size);
 	for (size_t i = 0; i < names.count; i++) {
 		_cleanup_free_ char *here = str_printf("%s/%s", local, names.items[i]), *there = str_printf("%s/%s", path, names.items[i]);
@@ -241,11 +241,11 @@ static void batch_fetch(const char *dir, const char *selection, const char *inpu
 {
 	_cleanup_free_ char *local = str_printf(DOWNLOADS "/%d", (int)getpid());
 	const struct rclone call = {.words = {"copy", dir, local, selection, "--max-depth=2", "--transfers=16", "--size-only",
-					      "--use-server-modtime", lists ? NULL : "--no-traverse"},
+					      "--use-server-modtime", lists ? nullptr : "--no-traverse"},
 				    .goes_on = store_answers};
 	downloads_remove();
-	if (dir_make(SYSTOLE_RUNDIR, 0755, 0, 0, NULL) == 0 && dir_make(local, 0700, 0, 0, NULL) == 0 &&
-	    ask_patiently(call, input, NULL, &(struct error){0}) == 0)
+	if (dir_make(SYSTOLE_RUNDIR, 0755, 0, 0, nullptr) == 0 && dir_make(local, 0700, 0, 0, nullptr) == 0 &&
+	    ask_patiently(call, input, nullptr, &(struct error){0}) == 0)
 		downloads_open(local, dir);
 	downloads_remove();
 }
@@ -263,7 +263,7 @@ static int parts_read(const char *dir, const char *lines, enum storage_part part
 {
 	_cleanup_free_ char *range =
 	    str_printf("--%s=%llu", part == STORAGE_HEAD ? "head" : "tail", (unsigned long long)part_size(part, UINT64_MAX));
-	struct rclone call = {.words = {"cat", dir, "--files-from-raw=-", "--no-traverse", "--max-depth=1", part ? range : NULL},
+	struct rclone call = {.words = {"cat", dir, "--files-from-raw=-", "--no-traverse", "--max-depth=1", part ? range : nullptr},
 			      .bytes = bytes,
 			      .goes_on = store_answers};
 	unsigned int failures = 0;
@@ -285,7 +285,7 @@ static void entries_fetch(const struct remote_listing *listing, const size_t *in
 	_cleanup_strbuf_ struct strbuf lines = {0};
 	_cleanup_(file_unmap) struct file_map all = {0};
 	uint64_t bytes = 0;
-	if (count < 2 || storage_check(NULL))
+	if (count < 2 || storage_check(nullptr))
 		return;
 	for (size_t i = 0; i < count; i++) {
 		strbuf_addf(&lines, "%s\n", listing->entries[indexes[i]].name);
@@ -296,7 +296,7 @@ static void entries_fetch(const struct remote_listing *listing, const size_t *in
 		batch_fetch(listing->dir, "--files-from-raw=-", lines.text, count * NAMES_A_REQUEST > listing->count);
 		return;
 	}
-	if (!bytes || parts_read(listing->dir, lines.text, part, bytes, &all, NULL) || all.size != bytes)
+	if (!bytes || parts_read(listing->dir, lines.text, part, bytes, &all, nullptr) || all.size != bytes)
 		return;
 	for (size_t i = 0, at = 0; i < count; i++) {
 		const struct remote_entry *entry = &listing->entries[indexes[i]];
@@ -309,7 +309,7 @@ static void entries_fetch(const struct remote_listing *listing, const size_t *in
 void storage_fetch_ahead(const char *dir, const struct names *names, enum storage_part part)
 {
 	_cleanup_free_ size_t *indexes = mem_alloc((names->count + 1) * sizeof(*indexes));
-	const struct remote_listing *listing = NULL;
+	const struct remote_listing *listing = nullptr;
 	size_t count = 0;
 	for (size_t i = 0; path_is_remote(dir) && i < names->count; i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", dir, names->items[i]);

@@ -59,7 +59,7 @@ int storage_read(const char *path, size_t max, char **ret, struct error *err)
 	uint64_t bytes = 0;
 	if (!path_is_remote(path))
 		return file_read(path, max, ret, err);
-	*ret = NULL;
+	*ret = nullptr;
 	if (remote_find(path, &bytes) != PRESENCE_YES)
 		return storage_check(err);
 	if (bytes > max)
@@ -95,7 +95,7 @@ static char *draft_path(const char *dir)
 static int draft_fail(const char *dir, const char *draft, struct error *err)
 {
 	error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", dir, strerror(errno));
-	(void)file_remove(draft, NULL);
+	(void)file_remove(draft, nullptr);
 	return -1;
 }
 
@@ -104,10 +104,10 @@ static int draft_fail(const char *dir, const char *draft, struct error *err)
 char *draft_write(const char *dir, const struct file_map *parts, size_t count, struct error *err)
 {
 	_cleanup_free_ char *draft = draft_path(dir);
-	if (file_save(draft, parts, count, NULL) == 0)
+	if (file_save(draft, parts, count, nullptr) == 0)
 		return str_dup(draft);
 	draft_fail(dir, draft, err);
-	return NULL;
+	return nullptr;
 }
 
 /* Tells whether a remote is an object store, where an upload appears whole or not at all. Elsewhere, as on SFTP, a rename does that. */
@@ -117,8 +117,8 @@ static bool uploads_are_atomic(const char *path)
 	_cleanup_free_ char *name = str_ndup(path, strcspn(path, ":") + 1);
 	if (!features || !str_equal(remote, name)) {
 		str_set(&remote, name);
-		str_set(&features, NULL);
-		(void)rclone_ask((struct rclone){.words = {"backend", "features", name}}, "", &features, NULL);
+		str_set(&features, nullptr);
+		(void)rclone_ask((struct rclone){.words = {"backend", "features", name}}, "", &features, nullptr);
 	}
 	return features && strstr(features, "\"BucketBased\": true");
 }
@@ -129,7 +129,7 @@ static int upload(const char *path, const struct file_map *parts, size_t count, 
 	struct rclone call = {.words = {"rcat", path, "--streaming-upload-cutoff=8M"}, .lean = true};
 	for (size_t i = 0; i < count; i++)
 		call.bytes += parts[i].size;
-	FILE *file = (call.input = file_unnamed(call.bytes, err)) < 0 ? NULL : fdopen(call.input, "w");
+	FILE *file = (call.input = file_unnamed(call.bytes, err)) < 0 ? nullptr : fdopen(call.input, "w");
 	if (!file)
 		return -1;
 	for (size_t i = 0; i < count; i++)
@@ -180,7 +180,7 @@ static int local_copy(const char *from, const char *dir, const char *to, struct 
 
 static int remote_copy(const char *from, const char *dir, const char *to, uint64_t bytes, struct error *err)
 {
-	_cleanup_free_ char *draft = uploads_are_atomic(dir) ? NULL : draft_path(dir);
+	_cleanup_free_ char *draft = uploads_are_atomic(dir) ? nullptr : draft_path(dir);
 	int rc = rclone_run(&(struct rclone){.words = {"copyto", from, draft ? draft : to, "--ignore-times"}, .bytes = bytes}, err);
 	remote_forget(to);
 	if (rc)
@@ -222,7 +222,7 @@ int storage_remove_all(const char *dir, struct names *names, struct error *err)
 	names_clear(names);
 	if (!remote.text)
 		return rc;
-	return rclone_ask(call, remote.text, NULL, err) < 0 ? -1 : 0;
+	return rclone_ask(call, remote.text, nullptr, err) < 0 ? -1 : 0;
 }
 
 int storage_remove(const char *dir, const char *name, struct error *err)
@@ -257,5 +257,5 @@ void storage_directories_retire(const char *dir, const struct names *paths)
 	if (!rules.text)
 		return;
 	remote_forget(paths->items[0]);
-	(void)rclone_ask((struct rclone){.words = {"rmdirs", dir, "--leave-root", "--include-from=-"}}, rules.text, NULL, NULL);
+	(void)rclone_ask((struct rclone){.words = {"rmdirs", dir, "--leave-root", "--include-from=-"}}, rules.text, nullptr, nullptr);
 }

@@ -21,21 +21,21 @@ static bool is_switched_on(const char *conf, const char *key, const char *off)
 
 char *cluster_key_path(void)
 {
-	_cleanup_(secret_free) char *conf = NULL;
-	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &conf, NULL) || !conf)
-		return NULL;
+	_cleanup_(secret_free) char *conf = nullptr;
+	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &conf, nullptr) || !conf)
+		return nullptr;
 	if (!is_switched_on(conf, "/totem/crypto_hash", "none") && !is_switched_on(conf, "/totem/secauth", "off"))
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *named = corosync_value(conf, "/totem/keyfile");
 	const char *path = named ? named : "/etc/corosync/authkey";
-	return path_exists(path) == PRESENCE_YES ? str_dup(path) : NULL;
+	return path_exists(path) == PRESENCE_YES ? str_dup(path) : nullptr;
 }
 
 char *channel_output(const char *const *arguments, const char *secret, struct error *err)
 {
 	_cleanup_(words_clear) struct words more = {0};
-	_cleanup_free_ char *errors = NULL;
-	char *output = NULL;
+	_cleanup_free_ char *errors = nullptr;
+	char *output = nullptr;
 	for (; *arguments; arguments++)
 		words_add_one(&more, *arguments);
 	const struct program channel = {.argv = WORDS(SYSTOLE_MODULEDIR "/channel"),
@@ -49,19 +49,19 @@ char *channel_output(const char *const *arguments, const char *secret, struct er
 	/* The sentence of program_run() may quote the output. */
 	error_set(err, OCF_ERR_GENERIC, "%.*s", errors ? (int)strcspn(errors, "\n") : 0, errors ? errors : "");
 	secret_free(&output);
-	return NULL;
+	return nullptr;
 }
 
 static char *password_derive(const char *account)
 {
 	_cleanup_free_ char *key = cluster_key_path();
-	return key ? channel_output(WORDS("password", key, account), NULL, &(struct error){0}) : NULL;
+	return key ? channel_output(WORDS("password", key, account), nullptr, &(struct error){0}) : nullptr;
 }
 
 char *cluster_key_fill(const char *credentials)
 {
 	_cleanup_(secret_free) char *first = password_derive("administration"), *second = password_derive("replication");
-	return first && second ? credentials_fill(credentials, (char *[]){first, second}, 2) : NULL;
+	return first && second ? credentials_fill(credentials, (char *[]){first, second}, 2) : nullptr;
 }
 
 bool cluster_key_has_made(const char *replication_password)

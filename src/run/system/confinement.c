@@ -34,15 +34,15 @@ enum permission {
 /* With a line's end in front, so that every line has one. The caller frees. */
 static char *lines_read(const char *root, const char *directory, const char *name)
 {
-	_cleanup_free_ char *path = str_printf("%s%s/%s", root, directory, name), *text = NULL;
-	(void)file_read(path, 1 << 20, &text, NULL);
+	_cleanup_free_ char *path = str_printf("%s%s/%s", root, directory, name), *text = nullptr;
+	(void)file_read(path, 1 << 20, &text, nullptr);
 	return str_printf("\n%s", text ? text : "");
 }
 
 /* Returns the path without links, which is what a profile goes by. Its last parts need not exist. The caller frees. */
 static char *path_resolved(const char *path)
 {
-	char *real = realpath(path, NULL);
+	char *real = realpath(path, nullptr);
 	const char *slash = strrchr(path, '/');
 	if (real)
 		return real;
@@ -57,12 +57,12 @@ static char *profile_enforced(const char *root, const char *program)
 {
 	_cleanup_free_ char *loaded = lines_read(root, KERNEL, "profiles");
 	const char *const names[] = {program, basename(program)};
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		_cleanup_free_ char *line = str_printf("\n%s (enforce)\n", names[i]);
 		if (strstr(loaded, line))
 			return str_dup(names[i]);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Asks the kernel what the loaded profile allows, as aa_query_file_path(2) does. The question leaves no denial in the kernel's log. */
@@ -83,7 +83,7 @@ static enum permission permission_ask(const char *root, const char *profile, con
 	close(fd);
 	if (length <= 0 || !str_starts(answer, granted))
 		return PERMISSION_UNKNOWN;
-	return strtoul(answer + strlen(granted), NULL, 16) & access ? PERMISSION_GIVEN : PERMISSION_DENIED;
+	return strtoul(answer + strlen(granted), nullptr, 16) & access ? PERMISSION_GIVEN : PERMISSION_DENIED;
 }
 
 /* Returns the name of the profile's file: usr.sbin.mysqld for /usr/sbin/mysqld. A profile with a short name, such as mariadbd, has a file
@@ -113,12 +113,12 @@ char *confinement_apparmor_remedy(const char *root, const char *binary)
 {
 	_cleanup_free_ char *program = path_resolved(binary), *profile = profile_enforced(root, program);
 	if (!profile)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *file = profile_file(root, profile, program), *local = lines_read(root, PROFILES "/local", file);
 	enum permission loaded = permission_ask(root, profile, RULES_WITNESS, ACCESS_READ);
 	bool included = includes_file(local, RULES);
 	if (loaded == PERMISSION_GIVEN || (loaded == PERMISSION_UNKNOWN && included))
-		return NULL;
+		return nullptr;
 	if (included)
 		return str_printf("apparmor_parser -r " PROFILES "/%s", file);
 	_cleanup_free_ char *line_end = str_printf("echo >> " PROFILES "/local/%s && ", file);
@@ -130,12 +130,12 @@ char *confinement_apparmor_obstacle(const char *root, const char *binary)
 {
 	_cleanup_free_ char *program = path_resolved(binary), *profile = profile_enforced(root, program);
 	if (!profile)
-		return NULL;
+		return nullptr;
 	_cleanup_free_ char *file = profile_file(root, profile, program), *lines = lines_read(root, PROFILES, file),
 			    *local = str_printf("local/%s", file);
 	bool is_unknown = str_equal(lines, "\n");
 	if (is_unknown || includes_file(lines, local))
-		return NULL;
+		return nullptr;
 	return str_printf("first put the line `include if exists <%s>` between the braces of " PROFILES "/%s", local, file);
 }
 
@@ -155,12 +155,12 @@ char *confinement_apparmor_denied(const struct config *config)
 	    {config->certificates, "/" CERTIFICATE_CA, ACCESS_READ},
 	};
 	_cleanup_free_ char *program = path_resolved(config->binary), *profile = profile_enforced("", program);
-	for (size_t i = 0; profile && i < ARRAY_LENGTH(needs); i++) {
-		_cleanup_free_ char *path = needs[i].path ? str_printf("%s%s", needs[i].path, needs[i].below) : NULL;
+	for (size_t i = 0; profile && i < countof(needs); i++) {
+		_cleanup_free_ char *path = needs[i].path ? str_printf("%s%s", needs[i].path, needs[i].below) : nullptr;
 		if (path && permission_ask("", profile, path, needs[i].access) == PERMISSION_DENIED)
 			return path_resolved(path);
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool confinement_apparmor_denies_directory(const char *binary, const char *directory)
@@ -185,7 +185,7 @@ int confinement_explain(const struct config *config, struct error *err)
 int confinement_certificates_check(const struct config *config, struct error *err)
 {
 	const struct config only_certificates = {.binary = config->binary, .certificates = config->certificates};
-	_cleanup_free_ char *denied = config->tls == TLS_VERIFY ? confinement_apparmor_denied(&only_certificates) : NULL;
+	_cleanup_free_ char *denied = config->tls == TLS_VERIFY ? confinement_apparmor_denied(&only_certificates) : nullptr;
 	return denied ? error_set(err, OCF_ERR_PERM, DENIAL, denied) : 0;
 }
 

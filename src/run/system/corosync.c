@@ -19,24 +19,24 @@
 /* Returns what a tool prints, whatever its exit status. The caller frees. */
 static char *tool_output(const char *path, const char *first, const char *second)
 {
-	char *output = NULL;
+	char *output = nullptr;
 	(void)program_run(
-	    &(struct program){.argv = WORDS(path, first, second), .limit_ms = ANSWER_MS, .ret_output = &output, .unlogged = true}, NULL);
+	    &(struct program){.argv = WORDS(path, first, second), .limit_ms = ANSWER_MS, .ret_output = &output, .unlogged = true}, nullptr);
 	return output;
 }
 
 char *corosync_quorum_status(void)
 {
-	return tool_output("/usr/sbin/corosync-quorumtool", "-s", NULL);
+	return tool_output("/usr/sbin/corosync-quorumtool", "-s", nullptr);
 }
 
 struct totem corosync_totem(void)
 {
-	_cleanup_free_ char *running = tool_output(CMAPCTL, "runtime.config.totem", NULL), *file = NULL;
+	_cleanup_free_ char *running = tool_output(CMAPCTL, "runtime.config.totem", nullptr), *file = nullptr;
 	struct totem totem;
 	if (totem_of_cmap(running, &totem))
 		return totem;
-	(void)file_read(COROSYNC_CONF, 1 << 20, &file, NULL);
+	(void)file_read(COROSYNC_CONF, 1 << 20, &file, nullptr);
 	return corosync_facts(file).totem;
 }
 
@@ -45,7 +45,7 @@ uint64_t corosync_membership_age_ms(void)
 {
 	glob_t found = {0};
 	uint64_t newest_ms = UINT64_MAX, age_ms;
-	(void)glob("/var/lib/corosync/ringid_*", 0, NULL, &found);
+	(void)glob("/var/lib/corosync/ringid_*", 0, nullptr, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		if (file_age_ms(found.gl_pathv[i], &age_ms) && age_ms < newest_ms)
 			newest_ms = age_ms;
@@ -58,7 +58,7 @@ static uint64_t formed_membership(const char *id)
 {
 	_cleanup_free_ char *path = str_printf("/var/lib/corosync/ringid_%s", id);
 	uint64_t number = 0, age_ms;
-	FILE *file = file_age_ms(path, &age_ms) && age_ms < LATELY_MS ? fopen(path, "re") : NULL;
+	FILE *file = file_age_ms(path, &age_ms) && age_ms < LATELY_MS ? fopen(path, "re") : nullptr;
 	if (!file)
 		return 0;
 	bool whole = fread(&number, sizeof(number), 1, file) == 1;
@@ -70,8 +70,8 @@ bool corosync_is_unsettled(const char *status)
 {
 	/* A ring id is "LEADER.NUMBER", in hexadecimal. */
 	_cleanup_free_ char *id = printed_value(status, "Node ID"), *ring = printed_value(status, "Ring ID");
-	const char *dot = ring ? strchr(ring, '.') : NULL;
-	return id && dot && formed_membership(id) > strtoull(dot + 1, NULL, 16);
+	const char *dot = ring ? strchr(ring, '.') : nullptr;
+	return id && dot && formed_membership(id) > strtoull(dot + 1, nullptr, 16);
 }
 
 int64_t corosync_changed_at(void)

@@ -49,7 +49,7 @@ static const char *datadir_skip(const char *datadir, const char *path)
 		if (str_equal(beginning, datadir) || path_same(beginning, datadir) == PRESENCE_YES)
 			return end;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns a directory as struct place has it. The caller frees. */
@@ -59,10 +59,10 @@ static char *inside_find(const char *datadir, const char *directory)
 	_cleanup_strbuf_ struct strbuf inside = {0};
 	char *rest = below;
 	if (!below)
-		return NULL;
+		return nullptr;
 	for (const char *name; (name = strsep(&rest, "/"));) {
 		if (str_equal(name, ".."))
-			return NULL;
+			return nullptr;
 		if (*name && !str_equal(name, "."))
 			strbuf_addf(&inside, "/%s", name);
 	}
@@ -93,7 +93,7 @@ static struct places places_find(const struct config *config, const struct user_
 {
 	struct places places = {0};
 	data_files_add(&places, config->datadir, options);
-	for (size_t i = 0; i < ARRAY_LENGTH(logs); i++) {
+	for (size_t i = 0; i < countof(logs); i++) {
 		const char *directory = user_options_get(options, logs[i].option);
 		if (directory)
 			place_add(&places, logs[i].option, logs[i].pattern, inside_find(config->datadir, directory));
@@ -107,7 +107,7 @@ const char *engine_files_elsewhere(const struct config *config, const struct use
 	for (size_t i = 0; i < places.count; i++)
 		if (!places.items[i].inside)
 			return places.items[i].option;
-	return NULL;
+	return nullptr;
 }
 
 /* A schema has its db.opt from CREATE DATABASE, and a .frm or .ibd for each table. A directory that cannot be read may have them. */
@@ -115,7 +115,7 @@ static bool may_be_schema(const char *datadir, const char *name)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", datadir, name);
 	_cleanup_(names_clear) struct names files = {0};
-	if (dir_list(path, &files, NULL))
+	if (dir_list(path, &files, nullptr))
 		return true;
 	for (size_t i = 0; i < files.count; i++)
 		if (fnmatch("@(db.opt|*.frm|*.ibd)", files.items[i], FNM_EXTMATCH) == 0)
@@ -158,7 +158,7 @@ void engine_files_arguments(const struct config *config, const struct user_optio
 {
 	_cleanup_(places_clear) struct places places = places_find(config, options);
 	const char *named = user_options_get(options, DATA_FILES);
-	for (size_t i = 0; i < ARRAY_LENGTH(logs); i++)
+	for (size_t i = 0; i < countof(logs); i++)
 		if (user_options_get(options, logs[i].option) && (which == ENGINE_FILES_ALL || !is_elsewhere(&places, logs[i].option)))
 			names_add(arguments, str_printf("--loose-%s=./", logs[i].option));
 	if (which == ENGINE_FILES_INSIDE && (is_elsewhere(&places, DATA_HOME) || is_elsewhere(&places, DATA_FILES)))

@@ -34,8 +34,8 @@ static bool leads_below(const char *path, const char *top)
 {
 	if (!str_starts(path, "/"))
 		return false;
-	_cleanup_free_ char *parent = str_ndup(path, (size_t)(strrchr(path, '/') - path)), *real = realpath(path, NULL),
-			    *real_parent = realpath(parent, NULL);
+	_cleanup_free_ char *parent = str_ndup(path, (size_t)(strrchr(path, '/') - path)), *real = realpath(path, nullptr),
+			    *real_parent = realpath(parent, nullptr);
 	return is_below(path, top) || is_below(real, top) || is_below(real_parent, top);
 }
 
@@ -69,9 +69,9 @@ static void tables_add(struct names *paths, const char *directory, bool is_top)
 		bool names_tablespace = str_equal(strrchr(entry->d_name, '.'), ".isl");
 		if (entry->d_name[0] == '.' || (entry->d_type == DT_REG && !names_tablespace))
 			continue;
-		_cleanup_free_ char *path = str_printf("%s/%s", directory, entry->d_name), *tablespace = NULL;
+		_cleanup_free_ char *path = str_printf("%s/%s", directory, entry->d_name), *tablespace = nullptr;
 		struct stat status;
-		if (names_tablespace && file_read(path, PATH_MAX, &tablespace, NULL) == 0 && tablespace)
+		if (names_tablespace && file_read(path, PATH_MAX, &tablespace, nullptr) == 0 && tablespace)
 			names_add(paths, str_ndup(tablespace, strcspn(tablespace, "\n")));
 		if (lstat(path, &status) == 0 && S_ISLNK(status.st_mode))
 			names_add(paths, str_dup(path));
@@ -85,10 +85,10 @@ static void needs_find(const struct config *config, const struct user_options *o
 {
 	const char *const read[] = {config->binary, config->config, config->certificates};
 	const char *const written[] = {config->datadir, config->socket, config->pid, config->log};
-	_cleanup_free_ char *auto_cnf = str_printf("%s/mysqld-auto.cnf", config->datadir), *persisted = NULL;
-	for (size_t i = 0; i < ARRAY_LENGTH(read); i++)
+	_cleanup_free_ char *auto_cnf = str_printf("%s/mysqld-auto.cnf", config->datadir), *persisted = nullptr;
+	for (size_t i = 0; i < countof(read); i++)
 		names_add(&needs->read, str_dup(read[i]));
-	for (size_t i = 0; i < ARRAY_LENGTH(written); i++)
+	for (size_t i = 0; i < countof(written); i++)
 		names_add(&needs->written, str_dup(written[i]));
 	for (; *option_files; option_files++)
 		names_add(&needs->read, str_dup(*option_files));
@@ -97,7 +97,7 @@ static void needs_find(const struct config *config, const struct user_options *o
 		bool is_read = str_in_list(READ, option->name) || strstr(option->name, "ssl_");
 		paths_add(is_read ? &needs->read : &needs->written, option->value);
 	}
-	(void)file_read(auto_cnf, PERSISTED_MAX, &persisted, NULL);
+	(void)file_read(auto_cnf, PERSISTED_MAX, &persisted, nullptr);
 	paths_add(&needs->read, persisted);
 	tables_add(&needs->written, config->datadir, true);
 }

@@ -6,5 +6,5 @@
 
 bool systemctl(const char *verb, const char *unit)
 {
-	return program_run(&(struct program){.argv = WORDS("systemctl", "--no-block", verb, unit), .limit_ms = ANSWER_MS}, NULL) == 0;
+	return program_run(&(struct program){.argv = WORDS("systemctl", "--no-block", verb, unit), .limit_ms = ANSWER_MS}, nullptr) == 0;
 }

@@ -14,10 +14,10 @@ char *tmpdir_choose(const struct config *config, const struct user_options *opti
 {
 	static const char *const shared[] = {"/tmp", "/var/tmp"};
 	const char *named = user_options_get(options, "tmpdir");
-	for (size_t i = 0; i < ARRAY_LENGTH(shared); i++)
+	for (size_t i = 0; i < countof(shared); i++)
 		if (str_empty(named) || path_same(named, shared[i]) == PRESENCE_YES)
 			return str_printf("%s/systole-%s.tmp", shared[i], config->instance.resource);
-	return NULL;
+	return nullptr;
 }
 
 /* Gives the open directory to the server's user, unless it has it. One of root's is new, or was left by an agent that was killed. */

@@ -29,7 +29,7 @@ struct search {
 /* The value of the last line "key=", with the lines that continue it; NULL: there is none. The caller frees. */
 static char *setting(const char *text, const char *key)
 {
-	const char *value = NULL;
+	const char *value = nullptr;
 	for (const char *line = text; line; line = strchr(line, '\n')) {
 		line += strspn(line, "\n \t");
 		if (str_starts(line, key))
@@ -61,8 +61,8 @@ static bool starts_server(const char *options, const struct config *config, cons
 {
 	_cleanup_free_ char *line = setting(text, "ExecStart=");
 	bool server = false, told = false, told_ours = false;
-	char *rest = NULL;
-	for (char *word = line ? strtok_r(line, BETWEEN_WORDS, &rest) : NULL; word; word = strtok_r(NULL, BETWEEN_WORDS, &rest)) {
+	char *rest = nullptr;
+	for (char *word = line ? strtok_r(line, BETWEEN_WORDS, &rest) : nullptr; word; word = strtok_r(nullptr, BETWEEN_WORDS, &rest)) {
 		const char *name = strrchr(word, '/'), *value = strchr(word, '=');
 		server = server || (!value && name && str_in_list(PROGRAMS, name + 1)) || str_in_list(SCRIPTS, word);
 		if (value && (str_starts(word, "--datadir=") || str_starts(word, "--defaults-"))) {
@@ -89,7 +89,7 @@ static bool is_enabled(const char *root, const char *name)
 {
 	_cleanup_free_ char *links = str_printf("%s" LOCAL "/*.{wants,requires}/%s", root, name);
 	glob_t found = {0};
-	bool enabled = glob(links, GLOB_BRACE, NULL, &found) == 0;
+	bool enabled = glob(links, GLOB_BRACE, nullptr, &found) == 0;
 	globfree(&found);
 	return enabled;
 }
@@ -97,7 +97,7 @@ static bool is_enabled(const char *root, const char *name)
 /* With the service masked and not its other names, the scripts of Debian's server package fail at the next upgrade. */
 static bool is_unmasked_alias(const struct search *search, const char *path, const char *local)
 {
-	_cleanup_free_ char *target = realpath(path, NULL);
+	_cleanup_free_ char *target = realpath(path, nullptr);
 	return target && str_in_list(search->services.text, strrchr(target, '/') + 1) && path_exists(local) == PRESENCE_NO;
 }
 
@@ -111,7 +111,7 @@ static void unit_add(struct strbuf *list, const char *name)
 static void unit_look(struct search *search, const char *path)
 {
 	const char *name = strrchr(path, '/') + 1;
-	_cleanup_free_ char *local = str_printf("%s" LOCAL "/%s", search->root, name), *text = NULL;
+	_cleanup_free_ char *local = str_printf("%s" LOCAL "/%s", search->root, name), *text = nullptr;
 	struct stat st;
 	if (strpbrk(name, "@\\") || lstat(path, &st) || str_in_list(search->seen.text, name))
 		return;
@@ -119,7 +119,7 @@ static void unit_look(struct search *search, const char *path)
 		strbuf_addf(&search->seen, " %s", name);
 		unit_add(&search->to_mask, name);
 	}
-	if (!S_ISREG(st.st_mode) || file_read(path, 1 << 20, &text, NULL) || !text)
+	if (!S_ISREG(st.st_mode) || file_read(path, 1 << 20, &text, nullptr) || !text)
 		return;
 	strbuf_addf(&search->seen, " %s", name);
 	bool service = str_equal(strrchr(name, '.'), ".service");
@@ -136,10 +136,10 @@ static void unit_look(struct search *search, const char *path)
 
 static void units_look(struct search *search, const char *kinds)
 {
-	for (size_t i = 0; i < ARRAY_LENGTH(directories); i++) {
+	for (size_t i = 0; i < countof(directories); i++) {
 		_cleanup_free_ char *pattern = str_printf("%s%s/*.%s", search->root, directories[i], kinds);
 		glob_t found = {0};
-		if (glob(pattern, GLOB_BRACE, NULL, &found) == 0)
+		if (glob(pattern, GLOB_BRACE, nullptr, &found) == 0)
 			for (size_t n = 0; n < found.gl_pathc; n++)
 				unit_look(search, found.gl_pathv[n]);
 		globfree(&found);

@@ -67,9 +67,9 @@ static void file_update(const struct context *ctx, const char *list)
 		return;
 	words_add(&addresses, list ? list : "");
 	/* The other site's nodes publish nothing here. */
-	bool has_other_site = ctx->config.other_site.host != NULL;
-	lines_add(&lines, &addresses, has_other_site && str_equal(replication, site) ? NULL : replication);
-	lines_add(&lines, &addresses, has_other_site ? NULL : site);
+	bool has_other_site = ctx->config.other_site.host != nullptr;
+	lines_add(&lines, &addresses, has_other_site && str_equal(replication, site) ? nullptr : replication);
+	lines_add(&lines, &addresses, has_other_site ? nullptr : site);
 	if (!lines.text && before)
 		note_remove(ctx, NOTE_ADMISSION);
 	else if (!str_equal(lines.text, before) && file_write(note_path(ctx, NOTE_ADMISSION), lines.text, 0644, &err))
@@ -113,7 +113,7 @@ static int published_read(const struct context *ctx, struct published *ret)
 	for (size_t i = 0; i < virtual_ips.count; i++) {
 		struct ip ip;
 		if (ip_parse(virtual_ips.items[i], &ip))
-			list_extend(&ret->list, ip_text(&ip, (char[IP_TEXT]){0}), NULL);
+			list_extend(&ret->list, ip_text(&ip, (char[IP_TEXT]){0}), nullptr);
 	}
 	return 0;
 }
@@ -126,19 +126,19 @@ static char *list_wanted(const struct context *ctx, const struct facts *facts, c
 	_cleanup_(published_clear) struct published published = {0};
 	_cleanup_(cluster_clone_clear) struct cluster_clone clone = {0};
 	if (tls_demand(ctx, facts, false) == TRI_YES || ctx->config.old_primary.host || has_older_agent(facts))
-		return NULL;
+		return nullptr;
 	if (published_read(ctx, &published))
 		return str_dup(before);
 	bool has_all = published.nodes + witness_count(facts) >= ctx->config.instance.clone_max;
 	bool will_demand_certificates = tls_mode_common(ctx).certifies && !published.has_external;
 	if (!before && (!has_all || will_demand_certificates))
-		return NULL;
+		return nullptr;
 	bool may_change = has_all && !str_equal(published.list.text, before);
 	if (may_change && cluster_clone(ctx->config.instance.resource, &clone, clock_now_ms() + CIB_MS, &(struct error){0}))
 		return str_dup(before);
 	if (!has_all || !str_empty(clone.lost))
-		list_extend(&published.list, before, NULL);
-	list_extend(&published.list, clone.lost, NULL);
+		list_extend(&published.list, before, nullptr);
+	list_extend(&published.list, clone.lost, nullptr);
 	return strbuf_take(&published.list);
 }
 
@@ -147,7 +147,7 @@ static void list_store(const struct context *ctx, const char *list, const char *
 	if (!list)
 		note_remove(ctx, NOTE_ADMITTED_ADDRESSES);
 	else if (!str_equal(list, before))
-		(void)store_write_durably(ctx, note_path(ctx, NOTE_ADMITTED_ADDRESSES), list, NULL);
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_ADMITTED_ADDRESSES), list, nullptr);
 	file_update(ctx, list);
 }
 
@@ -165,13 +165,13 @@ void admission_hurry(struct context *ctx, const struct facts *facts)
 	bool is_not_connected = facts->server.has_source == TRI_YES && facts->server.receiver != THREAD_RUNNING;
 	bool misses_a_replica =
 	    facts->local_role == ROLE_PRIMARY && facts->server.ours + 1 + witness_count(facts) < ctx->config.instance.clone_max;
-	_cleanup_free_ char *before = is_not_connected || misses_a_replica ? note_get(ctx, NOTE_ADMITTED_ADDRESSES) : NULL;
+	_cleanup_free_ char *before = is_not_connected || misses_a_replica ? note_get(ctx, NOTE_ADMITTED_ADDRESSES) : nullptr;
 	if (before && is_not_connected)
 		own_publish(ctx, false);
 	if (!before || !misses_a_replica || published_read(ctx, &published))
 		return;
-	list_extend(&list, before, NULL);
-	list_extend(&list, published.list.text, NULL);
+	list_extend(&list, before, nullptr);
+	list_extend(&list, published.list.text, nullptr);
 	list_store(ctx, list.text, before);
 }
 

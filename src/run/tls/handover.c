@@ -18,8 +18,8 @@
 
 static void field_add(struct strbuf *answer, const char *key, const char *name, const char *path)
 {
-	_cleanup_(secret_free) char *text = path ? store_read(path, FILE_MAX) : NULL;
-	_cleanup_free_ char *wrapped = text ? channel_output(WORDS("wrap", key, "@SECRET@"), text, &(struct error){0}) : NULL;
+	_cleanup_(secret_free) char *text = path ? store_read(path, FILE_MAX) : nullptr;
+	_cleanup_free_ char *wrapped = text ? channel_output(WORDS("wrap", key, "@SECRET@"), text, &(struct error){0}) : nullptr;
 	if (wrapped)
 		strbuf_addf(answer, "%s%s=%s", answer->length ? " " : "", name, wrapped);
 }
@@ -62,7 +62,7 @@ static void answer_tend(struct context *ctx, const struct facts *facts)
 			return;
 		}
 	if (note_exists(ctx, NOTE_TLS_ANSWERED) == PRESENCE_YES &&
-	    attribute_set(ctx, ATTRIBUTE_HANDOVER, NULL, ctx->deadline_ms, &ctx->last) == 0)
+	    attribute_set(ctx, ATTRIBUTE_HANDOVER, nullptr, ctx->deadline_ms, &ctx->last) == 0)
 		note_remove(ctx, NOTE_TLS_ANSWERED);
 }
 
@@ -80,14 +80,14 @@ static const struct peer_facts *authority_node(const struct facts *facts)
 	for (size_t i = 0; !found && is_empty(facts) && i < facts->peer_count; i++)
 		if (facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_YES)
 			found = &facts->peers[i];
-	return facts->local_role == ROLE_PRIMARY ? NULL : found;
+	return facts->local_role == ROLE_PRIMARY ? nullptr : found;
 }
 
 static char *field_unwrap(const struct fields *fields, const char *name)
 {
 	_cleanup_free_ char *key = cluster_key_path();
 	const char *wrapped = fields_get(fields, name);
-	return key && wrapped ? channel_output(WORDS("unwrap", key, "@SECRET@"), wrapped, &(struct error){0}) : NULL;
+	return key && wrapped ? channel_output(WORDS("unwrap", key, "@SECRET@"), wrapped, &(struct error){0}) : nullptr;
 }
 
 /* Destructive: replaces the credentials file of an empty node, whose passwords were derived. */
@@ -129,11 +129,11 @@ static void request_tend(struct context *ctx, const struct facts *facts)
 	bool takes_passwords = may_lack_passwords && is_empty(facts) && cluster_key_has_made(ctx->credentials.replication.password);
 	bool asks = (lacks_ca || takes_passwords) && note_age_ms(ctx, NOTE_TLS_TAKEN) >= ASK_AGAIN_MS;
 	if (asks && answer_take(ctx, source->name, lacks_ca, takes_passwords)) {
-		(void)note_set(ctx, NOTE_TLS_TAKEN, "", NULL);
+		(void)note_set(ctx, NOTE_TLS_TAKEN, "", nullptr);
 		asks = false;
 	}
 	if (asks)
-		(void)note_set(ctx, NOTE_TLS_ASKS, "", NULL);
+		(void)note_set(ctx, NOTE_TLS_ASKS, "", nullptr);
 	else if (facts->tls.asks)
 		note_remove(ctx, NOTE_TLS_ASKS);
 }

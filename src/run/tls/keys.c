@@ -52,8 +52,8 @@ struct cluster_ca cluster_ca_read(const struct config *config)
 void cluster_ca_clear(struct cluster_ca *ca)
 {
 	secret_free(&ca->secret);
-	str_set(&ca->path, NULL);
-	str_set(&ca->certificate, NULL);
+	str_set(&ca->path, nullptr);
+	str_set(&ca->certificate, nullptr);
 }
 
 char *certificate_names_wanted(const struct context *ctx)
@@ -89,7 +89,7 @@ int server_secret_write(const struct config *config, const char *path, const cha
 static int ca_derive(const char *path, struct error *err)
 {
 	_cleanup_free_ char *key = cluster_key_path();
-	_cleanup_(secret_free) char *pair = key ? channel_output(WORDS("derive", key), NULL, err) : NULL;
+	_cleanup_(secret_free) char *pair = key ? channel_output(WORDS("derive", key), nullptr, err) : nullptr;
 	if (!pair)
 		return key ? -1 : error_set(err, OCF_ERR_CONFIGURED, NO_KEY);
 	_cleanup_(secret_free) char *text = str_printf(DERIVED "%s", pair);
@@ -125,7 +125,7 @@ static int server_certificate_provide(const struct context *ctx, const struct cl
 			    *key = certificates_path(config, CERTIFICATE_KEY), *names = certificate_names_wanted(ctx);
 	if (path_exists(trusted) == PRESENCE_NO && file_write_durably(trusted, ca->certificate, 0644, err))
 		return -1;
-	_cleanup_(secret_free) char *pair = channel_output(WORDS("renew", ca->path, file, key, names), NULL, err);
+	_cleanup_(secret_free) char *pair = channel_output(WORDS("renew", ca->path, file, key, names), nullptr, err);
 	if (str_empty(pair))
 		return pair ? 0 : -1;
 	_cleanup_free_ char *certificate = certificates_of(pair);
@@ -139,7 +139,7 @@ static int server_certificate_provide(const struct context *ctx, const struct cl
 
 static int client_certificate_provide(const struct config *config, const struct cluster_ca *ca, struct error *err)
 {
-	_cleanup_(secret_free) char *pair = channel_output(WORDS("client", ca->path, CERTIFICATE_CLIENT), NULL, err);
+	_cleanup_(secret_free) char *pair = channel_output(WORDS("client", ca->path, CERTIFICATE_CLIENT), nullptr, err);
 	if (!pair)
 		return -1;
 	return *pair ? server_secret_write(config, CERTIFICATE_CLIENT, pair, err) : server_let_read(config, CERTIFICATE_CLIENT, err);

@@ -21,7 +21,7 @@ const struct account *context_account(const struct context *ctx, const struct pe
 /* Goes by the program's name and not by the dialect, which may come from what another machine has said. */
 static bool program_is_mariadb(const struct context *ctx)
 {
-	_cleanup_free_ char *program = ctx->config.binary ? realpath(ctx->config.binary, NULL) : NULL;
+	_cleanup_free_ char *program = ctx->config.binary ? realpath(ctx->config.binary, nullptr) : nullptr;
 	return program && str_equal(basename(program), "mariadbd");
 }
 
@@ -69,9 +69,9 @@ enum account_demand account_demand_ask(const struct context *ctx, struct sql *sq
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct context asking = *ctx;
 	struct server_version version;
-	asking.dialect = server_version_parse(sql_server_info(sql), &version) ? dialect_for(&version) : NULL;
+	asking.dialect = server_version_parse(sql_server_info(sql), &version) ? dialect_for(&version) : nullptr;
 	if (!user || !asking.dialect ||
-	    context_query(&asking, sql, STATEMENT_ACCOUNT_SHOW, &rows, &asking.last, "user", user, NULL) != SQL_OK || !rows.rows ||
+	    context_query(&asking, sql, STATEMENT_ACCOUNT_SHOW, &rows, &asking.last, "user", user, nullptr) != SQL_OK || !rows.rows ||
 	    !rows.values[0])
 		return DEMAND_UNKNOWN;
 	const char *clause = strstr(rows.values[0], " REQUIRE ");
@@ -145,8 +145,8 @@ enum sql_outcome context_connect_follower(struct context *ctx, const struct foll
 const char *clone_tls_prepare(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
 	_cleanup_(tls_files_clear) struct tls_files tls = tls_files_of(&ctx->config, tls_mode_to(ctx, donor));
-	if (ctx->config.tls != TLS_OFF && context_do(ctx, STATEMENT_CLONE_TLS, err, TLS_ARGUMENTS(tls), NULL))
-		return NULL;
+	if (ctx->config.tls != TLS_OFF && context_do(ctx, STATEMENT_CLONE_TLS, err, TLS_ARGUMENTS(tls), nullptr))
+		return nullptr;
 	return tls.required ? "REQUIRE SSL" : "";
 }
 
@@ -157,7 +157,7 @@ char *dump_tls_options(const struct context *ctx, const struct peer_facts *donor
 	strbuf_add(&lines, "[client]\n");
 	/* From 11.4 on MariaDB's programs verify unless they are told not to, and then take no server without TLS. */
 	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB)
-		strbuf_addf(&lines, "%sloose-ssl-verify-server-cert=%d\n", tls.required ? "ssl\n" : "", tls.ca != NULL);
+		strbuf_addf(&lines, "%sloose-ssl-verify-server-cert=%d\n", tls.required ? "ssl\n" : "", tls.ca != nullptr);
 	else if (tls.required)
 		strbuf_addf(&lines, "ssl-mode=%s\n", tls.ca ? "VERIFY_IDENTITY" : "REQUIRED");
 	if (tls.ca)

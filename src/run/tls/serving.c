@@ -23,15 +23,16 @@ static const char *const presented_flags[] = {
 
 void serving_clear(struct serving *serving)
 {
-	str_set(&serving->shortfall, NULL);
+	str_set(&serving->shortfall, nullptr);
 }
 
 /* Its TLS ends at version 1.1, which today's clients refuse. Those that prefer TLS would no longer get in if the server offered it. */
 static bool server_has_yassl(const struct context *ctx)
 {
 	_cleanup_(file_unmap) struct file_map program = {0};
-	return ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL && ctx->series < 800 && file_map(ctx->config.binary, &program, NULL) == 0 &&
-	       program.size && memmem(program.bytes, program.size, YASSL_SYMBOL, strlen(YASSL_SYMBOL));
+	return ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL && ctx->series < 800 &&
+	       file_map(ctx->config.binary, &program, nullptr) == 0 && program.size &&
+	       memmem(program.bytes, program.size, YASSL_SYMBOL, strlen(YASSL_SYMBOL));
 }
 
 static bool options_switch_tls_off(const struct user_options *options)
@@ -61,7 +62,7 @@ static bool has_own_certificate(const struct config *config, const struct user_o
 static bool can_accept_nodes(const struct config *config, const struct user_options *options, struct error *err)
 {
 	static const char *const lists[] = {"ssl_crl", "ssl_crlpath"};
-	for (size_t i = 0; i < ARRAY_LENGTH(lists); i++)
+	for (size_t i = 0; i < countof(lists); i++)
 		if (!str_empty(user_options_get(options, lists[i])) || is_persisted(config, lists[i]))
 			return !error_set(err, OCF_ERR_ARGS, "the server has %s", lists[i]);
 	return !is_persisted(config, "ssl_ca") || !error_set(err, OCF_ERR_ARGS, "SET PERSIST has set ssl_ca");
@@ -74,13 +75,13 @@ static char *own_cas_path(const struct config *config, const struct user_options
 	if (str_starts(named, "/"))
 		return str_dup(named);
 	if (str_empty(named) && (config->certificates || user_options_get(options, "ssl_cert")))
-		return NULL;
+		return nullptr;
 	return str_printf("%s/%s", config->datadir, str_empty(named) ? "ca.pem" : named);
 }
 
 static void certificates_append(struct strbuf *out, const char *path)
 {
-	_cleanup_(secret_free) char *text = path ? store_read(path, PEM_MAX) : NULL;
+	_cleanup_(secret_free) char *text = path ? store_read(path, PEM_MAX) : nullptr;
 	_cleanup_free_ char *certificates = certificates_of(text);
 	if (!out->text || !strstr(out->text, certificates))
 		strbuf_add(out, certificates);
@@ -93,7 +94,7 @@ static int client_cas_write(const struct context *ctx, const struct user_options
 	_cleanup_free_ char *trusted = certificates_path(&ctx->config, CERTIFICATE_CA), *own = own_cas_path(&ctx->config, options),
 			    *before = note_get(ctx, NOTE_TLS_CLIENT_CAS);
 	_cleanup_strbuf_ struct strbuf all = {0};
-	certificates_append(&all, serving->presented == PRESENTED_DIRECTORY ? trusted : NULL);
+	certificates_append(&all, serving->presented == PRESENTED_DIRECTORY ? trusted : nullptr);
 	certificates_append(&all, ca->path);
 	certificates_append(&all, own);
 	if (note_set(ctx, NOTE_TLS_SSL_CA, own ? own : "", err))
@@ -106,7 +107,7 @@ static int self_signed_provide(const struct context *ctx, struct error *err)
 	if (note_exists(ctx, NOTE_TLS_SELF_SIGNED) == PRESENCE_YES)
 		return 0;
 	_cleanup_free_ char *names = certificate_names_wanted(ctx);
-	_cleanup_(secret_free) char *pair = channel_output(WORDS("self-sign", names), NULL, err);
+	_cleanup_(secret_free) char *pair = channel_output(WORDS("self-sign", names), nullptr, err);
 	return pair ? server_secret_write(&ctx->config, note_path(ctx, NOTE_TLS_SELF_SIGNED), pair, err) : -1;
 }
 
@@ -130,7 +131,7 @@ static struct serving certificate_choose(const struct context *ctx, const struct
 	const struct config *config = &ctx->config;
 	struct error err = {0};
 	if (config->tls == TLS_VERIFY || (!why && ca->signs_servers && (config->certificates || !has_own_certificate(config, options))))
-		return serving_of(PRESENTED_DIRECTORY, TLS_VERIFY, NULL);
+		return serving_of(PRESENTED_DIRECTORY, TLS_VERIFY, nullptr);
 	if (config->certificates)
 		return serving_of(PRESENTED_DIRECTORY, TLS_ENCRYPT,
 				  str_dup(NOT_VERIFIED "its certificate is of your own CA: set tls=verify"));
@@ -150,7 +151,7 @@ static struct serving serving_without_tls(const struct context *ctx, const struc
 	const struct config *config = &ctx->config;
 	enum presented presented = config->certificates ? PRESENTED_DIRECTORY : PRESENTED_AS_CONFIGURED;
 	if (config->tls == TLS_OFF || !config->instance.clustered)
-		return serving_of(presented, TLS_OFF, NULL);
+		return serving_of(presented, TLS_OFF, nullptr);
 	if (config->tls == TLS_UNSET && server_has_yassl(ctx))
 		return serving_of(presented, TLS_OFF, str_dup(NOT_ENCRYPTED "this server has yaSSL. MySQL has OpenSSL from 5.7.28 on"));
 	if (config->tls == TLS_UNSET && !config->certificates && options_switch_tls_off(options))
@@ -170,9 +171,9 @@ struct serving serving_prepare(const struct context *ctx, const struct user_opti
 	if (!has_keys && may_wait)
 		log_warning("the server starts without certificates of the cluster's CA, because %s", err.sentence);
 	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(config);
-	serving = certificate_choose(ctx, options, &ca, has_keys ? NULL : err.sentence);
+	serving = certificate_choose(ctx, options, &ca, has_keys ? nullptr : err.sentence);
 	if (config->tls == TLS_ENCRYPT)
-		str_set(&serving.shortfall, NULL);
+		str_set(&serving.shortfall, nullptr);
 	if (has_keys && serving.offer.level != TLS_OFF && can_accept_nodes(config, options, &err) &&
 	    client_cas_write(ctx, options, &serving, &ca, &err) == 0)
 		serving.offer.ca = ca.checksum;
@@ -204,7 +205,7 @@ void serving_note(const struct context *ctx, const struct serving *serving)
 {
 	_cleanup_free_ char *offer = tls_offer_format(&serving->offer),
 			    *text = str_printf("%s%s", offer, presented_flags[serving->presented]);
-	(void)note_set(ctx, NOTE_TLS_SERVED, text, NULL);
+	(void)note_set(ctx, NOTE_TLS_SERVED, text, nullptr);
 }
 
 enum presented serving_presented(const struct context *ctx)

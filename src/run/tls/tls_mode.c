@@ -15,13 +15,13 @@ static const struct tls_mode best = {TLS_VERIFY, true};
 struct tls_files tls_files_of(const struct config *config, struct tls_mode mode)
 {
 	return (struct tls_files){.required = mode.level != TLS_OFF,
-				  .ca = mode.level == TLS_VERIFY ? certificates_path(config, CERTIFICATE_CA) : NULL,
-				  .client = mode.certifies ? CERTIFICATE_CLIENT : NULL};
+				  .ca = mode.level == TLS_VERIFY ? certificates_path(config, CERTIFICATE_CA) : nullptr,
+				  .client = mode.certifies ? CERTIFICATE_CLIENT : nullptr};
 }
 
 void tls_files_clear(struct tls_files *files)
 {
-	str_set(&files->ca, NULL);
+	str_set(&files->ca, nullptr);
 }
 
 static struct tls_mode mode_read(const struct context *ctx, enum note_id note)
@@ -34,7 +34,7 @@ static void mode_write(const struct context *ctx, enum note_id note, struct tls_
 {
 	_cleanup_free_ char *word = tls_mode_format(mode), *before = note_get(ctx, note);
 	if (!str_equal(word, before))
-		(void)store_write_durably(ctx, note_path(ctx, note), word, NULL);
+		(void)store_write_durably(ctx, note_path(ctx, note), word, nullptr);
 }
 
 /* A parameter that is set decides the level, whatever the servers offer. */
@@ -54,7 +54,7 @@ struct tls_mode tls_mode_common(const struct context *ctx)
 struct tls_outside tls_outside_read(const struct context *ctx, const char *host)
 {
 	_cleanup_free_ char *text = note_get(ctx, NOTE_TLS_OUTSIDE);
-	char *blank = text ? strchr(text, ' ') : NULL;
+	char *blank = text ? strchr(text, ' ') : nullptr;
 	if (!blank || !str_equal(blank + 1, host))
 		return (struct tls_outside){0};
 	*blank = '\0';
@@ -67,7 +67,7 @@ void tls_outside_note(const struct context *ctx, const char *host, struct tls_ou
 	const struct tls_offer offer = {
 	    .known = true, .level = found.mode.level, .certified = found.mode.certifies, .site = found.certified};
 	_cleanup_free_ char *word = tls_offer_format(&offer), *text = str_printf("%s %s", word, host);
-	(void)note_set(ctx, NOTE_TLS_OUTSIDE, text, NULL);
+	(void)note_set(ctx, NOTE_TLS_OUTSIDE, text, nullptr);
 }
 
 struct tls_offer tls_served(const struct context *ctx)
@@ -95,7 +95,7 @@ void tls_mode_begin(const struct context *ctx, const struct tls_offer *own)
 
 static void common_mode_follow(const struct context *ctx, const struct facts *facts)
 {
-	_cleanup_free_ struct tls_offer *offers = mem_grow(NULL, facts->peer_count + 1, sizeof(*offers));
+	_cleanup_free_ struct tls_offer *offers = mem_grow(nullptr, facts->peer_count + 1, sizeof(*offers));
 	size_t count = 0;
 	offers[count++] = facts->tls;
 	for (const struct peer_facts *peer = facts->peers; peer < facts->peers + facts->peer_count; peer++)
@@ -149,7 +149,7 @@ char *tls_shortfall(const struct context *ctx, const struct facts *facts)
 				  "See \"Accounts\" in the guide",
 				  ctx->credentials.replication.user);
 	if (config->tls != TLS_UNSET || !link.known || link.mode.level == TLS_VERIFY)
-		return NULL;
+		return nullptr;
 	return str_printf("connections to %s are %s, because that server has no certificate of this cluster's CA", outside,
 			  link.mode.level == TLS_OFF ? "not encrypted" : "encrypted, but not verified");
 }

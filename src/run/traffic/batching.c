@@ -24,7 +24,7 @@ struct batches {
 static struct batches batches_count(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	(void)context_query(ctx, ctx->sql, STATEMENT_BATCHES, &rows, &(struct error){0}, NULL);
+	(void)context_query(ctx, ctx->sql, STATEMENT_BATCHES, &rows, &(struct error){0}, nullptr);
 	return (struct batches){number_or(sql_value(&rows, 0, "commits"), 0), number_or(sql_value(&rows, 0, "timeouts"), 0)};
 }
 
@@ -54,7 +54,7 @@ void batching_end(struct context *ctx)
 	struct error err;
 	if (note_exists(ctx, NOTE_BATCHING) != PRESENCE_YES || context_connect(ctx, clock_now_ms() + CONNECT_MS, &err) != SQL_OK)
 		return;
-	if (dialect_statement(ctx->dialect, STATEMENT_BATCHING_OFF) && context_do(ctx, STATEMENT_BATCHING_OFF, &err, NULL))
+	if (dialect_statement(ctx->dialect, STATEMENT_BATCHING_OFF) && context_do(ctx, STATEMENT_BATCHING_OFF, &err, nullptr))
 		log_warning("commits still wait for each other: %s", err.sentence);
 	else
 		note_remove(ctx, NOTE_BATCHING);
@@ -69,7 +69,7 @@ void batching_tend(struct context *ctx, const struct facts *facts)
 	bool has_begun = str_equal(batching, process);
 	if (has_begun && is_wanted(ctx, facts) && holds_appliers_up(ctx, facts)) {
 		log_info("the appliers no longer wait for each other, because the transactions come one after the other");
-		(void)note_set(ctx, NOTE_BATCHING_HARMED, "", NULL);
+		(void)note_set(ctx, NOTE_BATCHING_HARMED, "", nullptr);
 	}
 	if (!is_wanted(ctx, facts)) {
 		batching_end(ctx);
@@ -77,6 +77,6 @@ void batching_tend(struct context *ctx, const struct facts *facts)
 	}
 	/* The note comes first, so that whoever follows a crash of this monitor can end it. */
 	if (!has_begun && managed_now(ctx) == TRI_YES && note_set(ctx, NOTE_BATCHING, process, &err) == 0 &&
-	    context_do(ctx, STATEMENT_BATCHING_ON, &err, NULL))
+	    context_do(ctx, STATEMENT_BATCHING_ON, &err, nullptr))
 		log_warning("the appliers do not commit in batches: %s", err.sentence);
 }

@@ -51,7 +51,7 @@ static bool expects_replicas(const struct facts *facts)
 static void room_keep(struct context *ctx, const struct facts *facts)
 {
 	_cleanup_free_ char *peers = peers_own_addresses(facts);
-	bool lasts = lacks_replicas(facts) && !str_empty(peers) && note_set(ctx, NOTE_ROOM_KEPT, "", NULL) == 0;
+	bool lasts = lacks_replicas(facts) && !str_empty(peers) && note_set(ctx, NOTE_ROOM_KEPT, "", nullptr) == 0;
 	(void)filter_prefer_peers(ctx, peers, lasts ? RESERVED_S : PREFERRED_S, &(struct error){0});
 }
 
@@ -70,7 +70,7 @@ static bool connections_set(struct context *ctx, uint64_t configured, uint64_t m
 			    *text = str_printf("%llu %s", (unsigned long long)configured, value);
 	struct error err = {0};
 	if (!note_set(ctx, NOTE_CONNECTIONS, text, &err) &&
-	    !context_do(ctx, STATEMENT_SET_VARIABLE, &err, "name", "max_connections", "value", value, NULL))
+	    !context_do(ctx, STATEMENT_SET_VARIABLE, &err, "name", "max_connections", "value", value, nullptr))
 		return true;
 	log_warning("max_connections: %s", err.sentence);
 	return false;
@@ -79,7 +79,7 @@ static bool connections_set(struct context *ctx, uint64_t configured, uint64_t m
 static uint64_t number_at(const struct sql_rows *rows, const char *column)
 {
 	uint64_t number = 0;
-	const char *text = rows->rows ? sql_value(rows, 0, column) : NULL;
+	const char *text = rows->rows ? sql_value(rows, 0, column) : nullptr;
 	return text && parse_u64(text, 0, UINT64_MAX, &number) ? number : 0;
 }
 
@@ -100,7 +100,7 @@ static void connections_adjust(struct context *ctx, const struct facts *facts, b
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error err = {0};
-	if (!ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CONNECTIONS, &rows, &err, NULL) != SQL_OK)
+	if (!ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CONNECTIONS, &rows, &err, nullptr) != SQL_OK)
 		return;
 	uint64_t most = number_at(&rows, "most"), taken = number_at(&rows, "taken"), wanted = most;
 	if (most != set)
@@ -130,14 +130,14 @@ void connections_reserve(struct context *ctx, const struct facts *facts)
 static uint64_t arrivals_count(struct context *ctx, struct sql *sql)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	return context_query(ctx, sql, STATEMENT_ARRIVALS, &rows, &(struct error){0}, NULL) == SQL_OK ? number_at(&rows, "Value") : 0;
+	return context_query(ctx, sql, STATEMENT_ARRIVALS, &rows, &(struct error){0}, nullptr) == SQL_OK ? number_at(&rows, "Value") : 0;
 }
 
 /* Estimates how many connections a switchover will hold, from the rate at which the primary gets them. One that is too
  * busy to answer in time is taken to get many. */
 static uint64_t arrivals_estimate(struct context *ctx, const struct peer_facts *primary)
 {
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	if (context_connect_peer(ctx, primary, clock_now_ms() + ANSWER_MS, &sql, &(struct error){0}) != SQL_OK)
 		return SERVER_MAX;
 	uint64_t answer_ms = ctx->answer_ms;
@@ -166,12 +166,12 @@ void connections_expect(struct context *ctx, const struct peer_facts *primary)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	uint64_t held = ctx->config.hold_connections ? arrivals_estimate(ctx, primary) : 0;
-	if (!held || !ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CONNECTIONS, &rows, &(struct error){0}, NULL) != SQL_OK)
+	if (!held || !ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CONNECTIONS, &rows, &(struct error){0}, nullptr) != SQL_OK)
 		return;
 	uint64_t most = number_at(&rows, "most"), configured = connections_configured(ctx, most);
 	/* The estimate is too rough to size the room. It stays below the bound, so that replicas can still be given theirs. */
 	uint64_t wanted = TIMES_MAX * configured > SERVER_MAX ? SERVER_MAX : TIMES_MAX * configured - 1;
-	if (held <= configured / 2 || !connections_could_be_raised(configured, wanted) || note_set(ctx, NOTE_ARRIVALS, "", NULL))
+	if (held <= configured / 2 || !connections_could_be_raised(configured, wanted) || note_set(ctx, NOTE_ARRIVALS, "", nullptr))
 		return;
 	if (wanted > most && connections_set(ctx, configured, wanted))
 		log_info("max_connections is %llu for the clients that wait during this switchover", (unsigned long long)wanted);

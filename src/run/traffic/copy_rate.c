@@ -19,7 +19,7 @@ static int rate_lift(void *data, const struct proc *channel, struct error *err)
 	const struct peer_facts self = {.address = address, .port = ctx->config.port};
 	if (!watch->sql)
 		(void)context_connect_peer(ctx, watch->donor ? watch->donor : &self, clock_now_ms() + WATCH_MS, &watch->sql, err);
-	if (watch->sql && context_query(ctx, watch->sql, STATEMENT_COPY_WAITERS, &rows, err, "ms", "500", NULL) != SQL_OK)
+	if (watch->sql && context_query(ctx, watch->sql, STATEMENT_COPY_WAITERS, &rows, err, "ms", "500", nullptr) != SQL_OK)
 		rate_watch_clear(watch);
 	if (number_or(sql_value(&rows, 0, "waiters"), 0))
 		(void)proc_signal(channel, SIGURG, err);
@@ -38,5 +38,5 @@ void rate_watch_attach(struct rate_watch *watch, struct proc_helper *writer)
 void rate_watch_clear(struct rate_watch *watch)
 {
 	sql_close(watch->sql);
-	watch->sql = NULL;
+	watch->sql = nullptr;
 }

@@ -18,7 +18,7 @@
  * open the agent's files. */
 static int nft_run(const char *script, bool check, struct error *err)
 {
-	_cleanup_free_ char *errors = NULL;
+	_cleanup_free_ char *errors = nullptr;
 	const struct program nft = {.argv = check ? WORDS(NFT, "-c", script) : WORDS(NFT, script),
 				    .limit_ms = NFT_MS,
 				    .ret_errors = &errors,
@@ -38,7 +38,7 @@ static const char *address_next(const char **list, char text[static IP_TEXT])
 		if (ip_parse(word, &ip) && *ip_text(&ip, text))
 			return ip.length == 4 ? "ip" : "ip6";
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Appends the commands that remove a table, whether it exists or not. */
@@ -93,7 +93,7 @@ static void suspension_store(const struct context *ctx, bool refuse)
 				 : "Clients of this node are suspended: they wait, and keep their sessions.");
 	if (path_exists(hidden) == PRESENCE_YES)
 		strbuf_addf(&text, "\nThe unix socket is closed. An administrator can use:\n    %s", hidden);
-	(void)note_set(ctx, NOTE_SUSPENDED, text.text, NULL);
+	(void)note_set(ctx, NOTE_SUSPENDED, text.text, nullptr);
 }
 
 /* Returns the rule that stops the packets to all ports of the server. The caller frees. */

@@ -25,7 +25,7 @@ enum {
 static void post_leave(struct gate *gate)
 {
 	sql_close(gate->post);
-	gate->post = NULL;
+	gate->post = nullptr;
 }
 
 void gate_leave(struct context *ctx, struct gate *gate)
@@ -39,9 +39,9 @@ static int waits_cut(struct context *ctx, struct gate *gate, bool *ret, struct e
 {
 	struct sql_rows rows = {0};
 	uint64_t before = gate->waits_cut;
-	if (!ctx->sql && (context_connect(ctx, ctx->deadline_ms, err) != SQL_OK || context_do(ctx, STATEMENT_GATE_SESSION, err, NULL)))
+	if (!ctx->sql && (context_connect(ctx, ctx->deadline_ms, err) != SQL_OK || context_do(ctx, STATEMENT_GATE_SESSION, err, nullptr)))
 		return -1;
-	if (context_query(ctx, ctx->sql, STATEMENT_WAITS_CUT, &rows, err, NULL) != SQL_OK)
+	if (context_query(ctx, ctx->sql, STATEMENT_WAITS_CUT, &rows, err, nullptr) != SQL_OK)
 		return -1;
 	*ret = rows.rows == 1 && parse_u64(sql_value(&rows, 0, "waits"), 0, UINT64_MAX, &gate->waits_cut) && gate->waits_cut != before;
 	sql_rows_clear(&rows);
@@ -54,9 +54,9 @@ static int post_take(struct context *ctx, struct gate *gate, struct error *err)
 	_cleanup_free_ char *address = str_dup(config_address(&ctx->config));
 	struct peer_facts self = {.address = address, .port = ctx->config.port};
 	if (!gate->post && (context_connect_peer(ctx, &self, ctx->deadline_ms, &gate->post, err) != SQL_OK ||
-			    context_run(ctx, gate->post, STATEMENT_GATE_SESSION, err, NULL) != SQL_OK))
+			    context_run(ctx, gate->post, STATEMENT_GATE_SESSION, err, nullptr) != SQL_OK))
 		return -1;
-	return context_run(ctx, gate->post, STATEMENT_GATE_POST, err, NULL) == SQL_OK ? 0 : -1;
+	return context_run(ctx, gate->post, STATEMENT_GATE_POST, err, nullptr) == SQL_OK ? 0 : -1;
 }
 
 /* After -1 either session may have a lock. */
@@ -65,13 +65,13 @@ static int shut_for(struct context *ctx, struct gate *gate, uint64_t delay_us, s
 	_cleanup_free_ char *seconds = str_printf("0.%06llu", (unsigned long long)delay_us);
 	if (post_take(ctx, gate, err))
 		return -1;
-	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_GATE_SHUT, err, "seconds", seconds, NULL);
+	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_GATE_SHUT, err, "seconds", seconds, nullptr);
 	if (outcome == SQL_OK)
 		return error_set(err, OCF_ERR_GENERIC, "one of its two connections was killed");
 	if (outcome != SQL_REFUSED || sql_errno(ctx->sql) != ER_STATEMENT_TIMEOUT)
 		return -1;
 	gate->shut_ms = clock_now_ms();
-	return context_run(ctx, gate->post, STATEMENT_GATE_UNPOST, err, NULL) == SQL_OK ? 0 : -1;
+	return context_run(ctx, gate->post, STATEMENT_GATE_UNPOST, err, nullptr) == SQL_OK ? 0 : -1;
 }
 
 uint64_t gate_work(struct context *ctx, struct gate *gate, uint64_t delay_us)

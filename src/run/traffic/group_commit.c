@@ -24,7 +24,7 @@ static bool is_of_use(struct context *ctx, const struct facts *facts)
 	uint64_t applying = 0;
 	if (facts->local_role != ROLE_REPLICA || !ctx->config.max_backlog_ms || server_left(&facts->server) < BEHIND_LEAST)
 		return false;
-	if (context_query(ctx, ctx->sql, STATEMENT_APPLYING, &rows, &ignored, NULL) == SQL_OK && rows.rows == 1)
+	if (context_query(ctx, ctx->sql, STATEMENT_APPLYING, &rows, &ignored, nullptr) == SQL_OK && rows.rows == 1)
 		(void)parse_u64(sql_value(&rows, 0, "applying"), 0, UINT64_MAX, &applying);
 	sql_rows_clear(&rows);
 	return applying >= APPLYING_LEAST;
@@ -41,9 +41,9 @@ void gather_tend(struct context *ctx, const struct facts *facts)
 	bool wanted = is_of_use(ctx, facts), begun = file_age_ms(note_path(ctx, NOTE_GATHERS), &age_ms);
 	if (wanted && (begun || managed_now(ctx) == TRI_YES))
 		rc = note_set(ctx, NOTE_GATHERS, "", &err) ||
-		     context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", "0", "delay", MOMENT_US, NULL);
+		     context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", "0", "delay", MOMENT_US, nullptr);
 	else if (begun)
-		rc = context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", MOMENT_US, "delay", "0", NULL) ||
+		rc = context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", MOMENT_US, "delay", "0", nullptr) ||
 		     file_remove(note_path(ctx, NOTE_GATHERS), &err);
 	if (rc)
 		log_warning("the appliers' group commit delay: %s", err.sentence);

@@ -22,7 +22,7 @@ enum {
 
 bool clients_hold(struct context *ctx)
 {
-	_cleanup_free_ char *addresses = NULL;
+	_cleanup_free_ char *addresses = nullptr;
 	struct error err;
 	uint64_t end_ms = clock_now_ms() + ENDING_MS, quiet_ms = clock_now_ms() + QUIET_MS;
 	uint64_t newcomers_ms = clock_now_ms() + NEWCOMERS_MS;

@@ -82,8 +82,8 @@ static struct gtid_set *executed_ask(struct context *ctx, struct sql *sql)
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
-	struct gtid_set *executed = NULL;
-	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) == SQL_OK && rows.rows)
+	struct gtid_set *executed = nullptr;
+	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, nullptr) == SQL_OK && rows.rows)
 		executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	sql_rows_clear(&rows);
 	return executed;
@@ -101,14 +101,14 @@ static bool replica_is_new(const struct facts *facts, const struct pace *before)
 static void replica_ask(struct context *ctx, const struct gtid_set *written, struct pace_replica *replica)
 {
 	struct peer_facts peer = {.name = replica->name, .address = replica->address, .port = replica->port};
-	struct sql *sql = NULL;
+	struct sql *sql = nullptr;
 	struct error ignored;
 	if (context_connect_peer(ctx, &peer, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK) {
 		_cleanup_gtid_ struct gtid_set *applied = executed_ask(ctx, sql);
-		replica->seen = applied != NULL;
+		replica->seen = applied != nullptr;
 		replica->behind = applied ? gtid_set_missing_count(written, applied) : 0;
-		_cleanup_free_ char *stopped = replica->behind ? context_found(ctx, sql, STATEMENT_REPLICATION_STOPPED) : NULL;
-		replica->stopped = stopped != NULL;
+		_cleanup_free_ char *stopped = replica->behind ? context_found(ctx, sql, STATEMENT_REPLICATION_STOPPED) : nullptr;
+		replica->stopped = stopped != nullptr;
 	}
 	sql_close(sql);
 }
@@ -117,8 +117,8 @@ static bool group_wait_read(struct context *ctx, uint64_t *ret_delay, uint64_t *
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
-	bool known = context_query(ctx, ctx->sql, STATEMENT_GROUP_WAIT, &rows, &ignored, NULL) == SQL_OK && rows.rows;
-	const char *delay = known ? sql_value(&rows, 0, "delay") : NULL, *count = known ? sql_value(&rows, 0, "count") : NULL;
+	bool known = context_query(ctx, ctx->sql, STATEMENT_GROUP_WAIT, &rows, &ignored, nullptr) == SQL_OK && rows.rows;
+	const char *delay = known ? sql_value(&rows, 0, "delay") : nullptr, *count = known ? sql_value(&rows, 0, "count") : nullptr;
 	known = delay && count && parse_u64(delay, 0, UINT64_MAX, ret_delay) && parse_u64(count, 0, UINT64_MAX, ret_count);
 	sql_rows_clear(&rows);
 	return known;
@@ -143,8 +143,8 @@ static int delay_set(struct context *ctx, const struct pace *before, struct pace
 			    *configured_count = str_printf("%llu", (unsigned long long)now->configured_count);
 	/* It is known before it is done: whoever comes after a crash can undo it. */
 	pace_write(ctx, now);
-	return now->delay_us ? context_do(ctx, STATEMENT_SLOW_COMMITS, err, "delay", slow, NULL)
-			     : context_do(ctx, STATEMENT_SET_GROUP_WAIT, err, "delay", configured, "count", configured_count, NULL);
+	return now->delay_us ? context_do(ctx, STATEMENT_SLOW_COMMITS, err, "delay", slow, nullptr)
+			     : context_do(ctx, STATEMENT_SET_GROUP_WAIT, err, "delay", configured, "count", configured_count, nullptr);
 }
 
 static void slowed_tell(struct context *ctx, const struct pace *before, struct pace *now)

@@ -52,10 +52,10 @@ static void database_tend(const char *resource)
 	struct proc syncer = {0};
 	struct context ctx;
 	struct error err = {0};
-	if (proc_marker_read(marker, &syncer, NULL) || !syncer.pid || proc_state(&syncer) == PROC_DEAD)
+	if (proc_marker_read(marker, &syncer, nullptr) || !syncer.pid || proc_state(&syncer) == PROC_DEAD)
 		return;
 	char **old = proc_environment(&syncer), **env = parameters_renewed(old);
-	log_open(resource, "upgraded", env_get(env, "HA_LOGFACILITY"), NULL);
+	log_open(resource, "upgraded", env_get(env, "HA_LOGFACILITY"), nullptr);
 	if (parameters_open(&ctx, env, &err) == 0) {
 		workers_start(&ctx);
 		context_close(&ctx);
@@ -73,7 +73,7 @@ int upgraded_run(void)
 	_cleanup_(names_clear) struct names resources = {0};
 	/* A package manager waits until its pipes are closed, and the workers would keep them open. */
 	(void)kernel_close_range(STDERR_FILENO + 1, INT_MAX);
-	if (dir_list(SYSTOLE_RUNDIR, &resources, NULL))
+	if (dir_list(SYSTOLE_RUNDIR, &resources, nullptr))
 		return OCF_ERR_GENERIC;
 	for (size_t i = 0; i < resources.count; i++)
 		database_tend(resources.items[i]);

@@ -15,8 +15,8 @@
 #include "io/log.h"
 #include "run/action/apply.h"
 
-__typeof__(apply) __real_apply, __wrap_apply;
-__typeof__(log_open) __real_log_open, __wrap_log_open;
+typeof(apply) __real_apply, __wrap_apply;
+typeof(log_open) __real_log_open, __wrap_log_open;
 
 static char current_action[64] = "-";
 
@@ -55,7 +55,7 @@ int __wrap_apply(struct context *ctx, const struct facts *facts, const struct ve
 {
 	if (verdict->step != STEP_WAIT) {
 		char message[1024];
-		char *record = verdict->step == STEP_RECORD ? record_format(&verdict->record) : NULL;
+		char *record = verdict->step == STEP_RECORD ? record_format(&verdict->record) : nullptr;
 		snprintf(message, sizeof(message), "%s %s %s%s%s %s", variable_or_dash("OCF_RESKEY_CRM_meta_on_node"), current_action,
 			 step_name(verdict->step), record ? "=" : "", record ? record : "",
 			 variable_or_dash("OCF_RESKEY_CRM_meta_notify_promote_uname"));
