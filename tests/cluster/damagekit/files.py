@@ -1,6 +1,6 @@
 """Which files and which faults make a node damaged. The servers have a system tablespace of two files."""
 import equality
-from suite import Trial, check
+from suite import Trial, check, check_law
 from commandkit.ask import says
 from comparisonkit.results import ROUTINE_S
 from damagekit import pages
@@ -77,7 +77,7 @@ def json_report(lab):
 def primary_cannot_read(lab):
     """No checksum covers a page of zeros. The sound replicas do not differ: the primary hands over, and is rebuilt."""
     primary = pages.make_table(lab)
-    check(equality.compare(lab, primary)[0] != 1, "the nodes differ to begin with")        # and the replicas are known to be whole
+    check_law(equality.compare(lab, primary)[0] != 1, "the nodes differ to begin with")        # and the replicas are known to be whole
     pages.plant_zeros(lab, primary)
     status, said = equality.compare(lab, others(lab, primary)[0], "damage.orders")
     check(status == 1 and {found for found in results(said) if found[1] != "not compared"} == {(primary, "damaged")}, f"systole compare says {said}")
