@@ -24,7 +24,8 @@ static struct compare_results begun(void)
 	return results;
 }
 
-/* Adds a step. A letter for each of the two names: = equal, r rows differ, d the definition does, l it lags, e another engine. */
+/* Adds a step. A letter for each of the two names: = equal, r rows differ, d the definition does, l it lags, k the table is locked,
+ * e another engine. */
 static bool chunk_of(struct compare_results *results, const char *const *names, const char *table, const char *letters, bool is_last,
 		     uint64_t at)
 {
@@ -36,6 +37,8 @@ static bool chunk_of(struct compare_results *results, const char *const *names, 
 			findings[i].outcome = COMPARE_ROWS_DIFFER;
 		else if (letters[i] == 'd')
 			findings[i].outcome = COMPARE_DEFINITION_DIFFERS;
+		else if (letters[i] == 'k')
+			findings[i].cause = UNCOMPARED_LOCKED;
 		else
 			findings[i].cause = letters[i] == 'l' ? UNCOMPARED_LAG : UNCOMPARED_ENGINE;
 	}
@@ -267,6 +270,22 @@ TEST(a_node_knows_from_its_old_copy_that_a_failover_has_turned_its_dispute)
 	assert_true(results_differs(&results, "c"));
 	results_facts_set(&results, "a", 99, &facts);
 	assert_true(facts.differs == TRI_NO && facts.dispute_turned == TRI_NO);
+}
+
+TEST(a_pass_that_has_left_a_table_out_does_not_end_a_dispute)
+{
+	static const char *const others[] = {"a", "c"};
+	static const char *const passes[] = {"kk", "ee"};
+	_cleanup_results_ struct compare_results results = once_equal();
+	table(&results, "t", "lr", NOW + 11);
+	results_reference_set(&results, "b", NOW + 20);
+	for (size_t i = 0; i < countof(passes); i++) {
+		assert_true(results_node(&results, "a")->is_disputed);
+		results_pass_begin(&results, others, 2, NOW + 30 + 10 * i);
+		chunk_of(&results, others, "t", passes[i], true, NOW + 30 + 10 * i);
+		results_pass_end(&results, NOW + 31 + 10 * i);
+	}
+	assert_false(results_node(&results, "a")->is_disputed);
 }
 
 static struct compare_results copy_of(const struct compare_results *results)
@@ -518,6 +537,7 @@ int main(void)
 	    cmocka_unit_test(a_new_primary_goes_on_with_the_pass_and_proves_a_difference_again),
 	    cmocka_unit_test(a_new_primary_that_was_left_out_begins_the_pass_again),
 	    cmocka_unit_test(when_a_node_that_differs_is_promoted_the_former_primary_differs_and_nobody_is_equal),
+	    cmocka_unit_test(a_pass_that_has_left_a_table_out_does_not_end_a_dispute),
 	    cmocka_unit_test(the_command_adds_and_ends_differences_and_leaves_those_found_meanwhile),
 	    cmocka_unit_test(the_newer_results_win_and_keep_the_running_pass),
 	    cmocka_unit_test(a_former_primary_is_barred_only_after_it_has_once_matched_the_new_one),

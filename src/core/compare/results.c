@@ -383,6 +383,11 @@ static char *agreeing_nodes(const struct compare_step *step, const char *const *
 	return out.length ? strbuf_take(&out) : nullptr;
 }
 
+static bool is_never_compared(enum uncompared_cause cause)
+{
+	return cause == UNCOMPARED_ENGINE || cause == UNCOMPARED_NO_ROWS || cause == UNCOMPARED_NO_KEY;
+}
+
 /* Adds what a step has found of one node. `seen` has the table, the time and the agreeing nodes. */
 static bool finding_add(struct compare_results *results, struct compared_node *node, const struct compare_finding *finding,
 			struct table_difference seen)
@@ -400,6 +405,9 @@ static bool finding_add(struct compare_results *results, struct compared_node *n
 			results_leave_out(results, node->name, finding->cause);
 		else
 			table_omit(results, &seen.table, finding->cause);
+		/* The rows that only this node has may be in that very table, so this pass does not match it. */
+		if (node->unmatched_since && seen.table.table && !is_never_compared(finding->cause))
+			node->unmatched_since = results->running.began_at + 1;
 		break;
 	case COMPARE_ROWS_DIFFER:
 	case COMPARE_DEFINITION_DIFFERS:
@@ -553,6 +561,8 @@ void results_running_take(struct compare_results *newer, const struct compare_re
 		node->takes_part = known->takes_part;
 		node->table_is_unsure = known->table_is_unsure;
 		node->why_not = known->why_not;
+		if (node->unmatched_since && node->unmatched_since < known->unmatched_since)
+			node->unmatched_since = known->unmatched_since;
 		node->was_offered = node->was_offered || known->was_offered;
 	}
 }
