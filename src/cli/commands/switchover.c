@@ -45,8 +45,9 @@ static uint64_t node_rank(const struct job *job, const struct node_view *node)
 	return 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
 }
 
-/* Returns the best replica that may be promoted, of those that are known to differ from the primary, or of the others. */
-static const struct node_view *best_replica(const struct job *job, bool differs)
+/* Returns the best replica that may be promoted, of those that are known to differ from the primary, or of the others. It leaves out
+ * those in the list `passed`. */
+static const struct node_view *best_replica(const struct job *job, bool differs, const char *passed)
 {
 	const struct node_view *primary = database_primary(job->database), *best = nullptr;
 	uint64_t least = UINT64_MAX, highest = 0;
@@ -55,7 +56,7 @@ static const struct node_view *best_replica(const struct job *job, bool differs)
 		_cleanup_free_ char *unfit = why_not_promotable(job->database, node);
 		uint64_t behind = gtid_set_missing_count(primary->published.position, node->published.position),
 			 rank = node_rank(job, node);
-		if (node == primary || unfit || node_differs(job->database, node) != differs)
+		if (node == primary || unfit || node_differs(job->database, node) != differs || str_in_list(passed, node->name))
 			continue;
 		if (best && (rank < highest || (rank == highest && behind >= least)))
 			continue;
@@ -68,17 +69,49 @@ static const struct node_view *best_replica(const struct job *job, bool differs)
 
 const struct node_view *switchover_target(const struct job *job)
 {
-	return best_replica(job, false);
+	return best_replica(job, false, nullptr);
 }
 
 int undisputed_target_require(struct job *job)
 {
-	const struct node_view *differing = switchover_target(job) ? nullptr : best_replica(job, true);
+	const struct node_view *differing = switchover_target(job) ? nullptr : best_replica(job, true, nullptr);
 	if (!differing)
 		return 0;
 	job_advise(job, "To see the differences, and how to end them:\n    systole compare\nIf %s is right:\n    systole switchover %s",
 		   differing->name, differing->name);
 	return job_fail(job, "each replica that could take over differs from the primary %s", database_primary(job->database)->name);
+}
+
+/* Goes on to the next best replica for as long as the target's accounts or definitions differ. Fails if those of all do. */
+static int equal_target_find(struct job *job, const struct node_view **target)
+{
+	_cleanup_strbuf_ struct strbuf passed = {0};
+	for (;;) {
+		_cleanup_free_ char *difference = objects_difference(job, *target);
+		if (!difference)
+			return 0;
+		strbuf_addf(&passed, "%s%s", passed.length ? " " : "", (*target)->name);
+		const struct node_view *next = best_replica(job, false, passed.text);
+		if (!next) {
+			job_advise(job,
+				   "To see the differences, and how to end them:\n    systole compare\nTo switch over all the same:\n    "
+				   "systole switchover %s",
+				   (*target)->name);
+			return job_fail(job, "%s", difference);
+		}
+		job_say("%s, so it is passed over.", difference);
+		*target = next;
+	}
+}
+
+/* Says that the accounts or definitions of a target which a person has named differ, and has the job ask before it goes on. */
+static void named_target_check(struct job *job, const struct node_view *target)
+{
+	_cleanup_free_ char *difference = objects_difference(job, target);
+	if (!difference)
+		return;
+	job->rules |= JOB_ASKS;
+	job_say("%s. The application may notice that. To see the differences: systole compare", difference);
 }
 
 struct switchover {
@@ -363,7 +396,7 @@ int primary_hand_over(const struct job_step *step)
 	_cleanup_free_ char *why = why_not_switch(job->database, planned);
 	if (why || planned == primary || node_differs(job->database, planned))
 		planned = switchover_target(job);
-	if (objects_switchover_check(job, planned, false) || switchover_run(job, planned))
+	if (equal_target_find(job, &planned) || switchover_run(job, planned))
 		return -1;
 	return signals_cancelled() ? job_fail(job, "interrupted after the switchover") : 0;
 }
@@ -446,7 +479,9 @@ int switchover_command(struct job *job)
 	if (job_require(job, JOB_NEEDS_REPLICA) || (!name && undisputed_target_require(job)) ||
 	    job_refuse(job, why_not_switch(job->database, target)))
 		return -1;
-	if (objects_switchover_check(job, target, name))
+	if (name)
+		named_target_check(job, target);
+	else if (equal_target_find(job, &target))
 		return -1;
 	bool differs = node_differs(job->database, target);
 	if (differs) {

@@ -80,9 +80,9 @@ void objects_result_add(struct context *ctx, const struct parties *parties, cons
 
 /* --- Before a switchover --- */
 
-/* Returns a clause that names a difference, or NULL. Where this comparison cannot tell, the last one counts. The caller frees. */
-static char *difference_find(struct job *job, const struct node_view *primary, const struct node_view *target)
+char *objects_difference(struct job *job, const struct node_view *target)
 {
+	const struct node_view *primary = database_primary(job->database);
 	const struct peer_facts *server = &target->published;
 	uint64_t deadline_ms = clock_now_ms() + BEFORE_SWITCHOVER_MS;
 	char *text = nullptr;
@@ -103,24 +103,9 @@ static char *difference_find(struct job *job, const struct node_view *primary, c
 	if (!text && !is_whole && objects_differ(job->database, target))
 		text = str_printf("%s differed from %s in its accounts or definitions when they were last compared", target->name,
 				  primary->name);
+	if (text)
+		str_plain(text, '?');
 	return text;
-}
-
-int objects_switchover_check(struct job *job, const struct node_view *target, bool is_named)
-{
-	_cleanup_free_ char *difference = difference_find(job, database_primary(job->database), target);
-	if (!difference)
-		return 0;
-	str_plain(difference, '?');
-	if (is_named) {
-		job->rules |= JOB_ASKS;
-		return job_say("%s. The application may notice that. To see the differences: systole compare", difference);
-	}
-	job_advise(
-	    job,
-	    "To see the differences, and how to end them:\n    systole compare\nTo switch over all the same:\n    systole switchover %s",
-	    target->name);
-	return job_fail(job, "%s", difference);
 }
 
 /* --- What the nodes have published --- */

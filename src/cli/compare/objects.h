@@ -10,9 +10,9 @@
 /* Compares the objects in `scope`, whose parts may be NULL, on the nodes that the result does not leave out, and adds to the result. If
  * the scope is everything, it also publishes what it has found. After a signal it returns early. */
 void objects_result_add(struct context *ctx, const struct parties *parties, const struct table *scope, struct result *result);
-/* Compares the objects of a switchover's target with the primary's now, for about half a minute at most, and says what it has left out. A
- * difference fails the job. If a person has named the target, it is said instead, and the job asks before it goes on. */
-int objects_switchover_check(struct job *job, const struct node_view *target, bool is_named);
+/* Compares the objects of a switchover's target with the primary's now, for about half a minute at most, and says what it has left out.
+ * Returns a clause that names a difference, or NULL. Where this comparison cannot tell, the last one counts. The caller frees. */
+char *objects_difference(struct job *job, const struct node_view *target);
 
 /* Tells whether the last comparison has found that an object of the node differs from the present primary's. */
 bool objects_differ(const struct database *database, const struct node_view *node);
