@@ -52,5 +52,8 @@ char *object_group_counters(enum object_group group);
 #define OBJECTS_DDL_RUNNING                                                                   \
 	"SELECT COUNT(*) AS found FROM information_schema.processlist WHERE LEFT(info, 300) " \
 	"REGEXP '^[[:space:]]*(/[*][^/]*[*]/[[:space:]]*)*(/[*]![0-9]* *)?(ALTER|CREATE|DROP|GRANT|RENAME|REVOKE|TRUNCATE)'"
+/* found: the statements that have run for 50 ms. A sequence moves at once, and that is logged only when its statement ends. */
+#define OBJECTS_LONG_RUNNING \
+	"SELECT COUNT(*) AS found FROM information_schema.processlist WHERE info IS NOT NULL AND time_ms >= 50 AND id <> CONNECTION_ID()"
 /* found: changes with each password that is set in a new second. MariaDB has no counter for SET PASSWORD. */
 #define OBJECTS_PASSWORDS_SET "SELECT SUM(CRC32(priv)) AS found FROM mysql.global_priv"

@@ -16,12 +16,18 @@ enum {
 #define GRANTS(account, table) account ", t.* FROM mysql." table " AS t"
 /* A replica gives these two privileges to a new routine's definer where the primary does not: automatic_sp_privileges. */
 #define NOT_AUTOMATIC " WHERE proc_priv <> 'Execute,Alter Routine'"
+/* They also hide what was granted to that definer. */
+#define NOT_OF_DEFINER                                                                                                                \
+	NOT_AUTOMATIC " AND NOT EXISTS (SELECT 1 FROM mysql.proc AS p WHERE p.db = t.db AND p.name = t.routine_name AND p.definer = " \
+		      "CONCAT(t.user, '@', t.host))"
 /* MariaDB leaves a setting out of an account's JSON until it is first set. */
 #define SETTING(name, usual) ", NULLIF(JSON_VALUE(priv, '$." name "'), '" usual "') AS " name
 /* Each MariaDB server salts a replicated password for itself with these plugins. */
 #define UNSALTED(value) "IF(priv REGEXP '\"(parsec|caching_sha2_password)\"', NULL, " value ")"
-/* MySQL's dumps leave this mode out. */
-#define MODE "TRIM(BOTH ',' FROM REPLACE(CONCAT(',', sql_mode, ','), ',NO_AUTO_CREATE_USER,', ',')) AS mode"
+/* MySQL's dumps leave the first of these modes out, and an applier keeps its own second. */
+#define MODE                                                                                                                            \
+	"TRIM(BOTH ',' FROM REPLACE(REPLACE(CONCAT(',', sql_mode, ','), ',NO_AUTO_CREATE_USER,', ','), ',NO_DIR_IN_CREATE,', ',')) AS " \
+	"mode"
 /* MySQL's client puts a blank behind a comment when it loads a dump, and a body may or may not keep the semicolon that ended its statement. */
 #define CODE(column) "SHA2(TRIM(TRAILING ';' FROM REPLACE(" column ", '*/ ', '*/')), 256)"
 #define CHARSETS "character_set_client AS printed_charset, collation_connection AS printed_collation"
@@ -46,13 +52,14 @@ static const struct object_source sources[] = {
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL, .query = GRANTS(ACCOUNT, "db")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL, .query = GRANTS(ACCOUNT, "tables_priv")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL, .query = GRANTS(ACCOUNT, "columns_priv")},
-    {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL, .query = GRANTS(ACCOUNT, "procs_priv") NOT_AUTOMATIC},
+    {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL_57, .query = GRANTS(ACCOUNT, "procs_priv") NOT_OF_DEFINER},
+    {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL_8, .query = GRANTS(ACCOUNT, "procs_priv") NOT_AUTOMATIC},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL, .query = GRANTS(ACCOUNT, "proxies_priv")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MYSQL_8, .query = GRANTS(ACCOUNT, "global_grants")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "db")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "tables_priv")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "columns_priv")},
-    {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "procs_priv") NOT_AUTOMATIC},
+    {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "procs_priv") NOT_OF_DEFINER},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "proxies_priv")},
     {GROUP_ACCOUNTS, PART_ROLES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "roles_mapping")},
     {GROUP_ACCOUNTS, PART_ROLES, MYSQL_8, .query = GRANTS(OBJECT("'USER'", "to_host", "to_user"), "role_edges")},
@@ -68,7 +75,8 @@ static const struct object_source sources[] = {
 	", " CODE("routine_definition") " AS body, dtd_identifier AS printed_type, sql_data_access, is_deterministic, security_type, definer, "
 	"routine_comment, " MODE ", " CHARSETS " FROM information_schema.routines" NOT_OWN("routine_schema")},
     {GROUP_ROUTINES, PART_PARAMETERS, MYSQL_8, .query = OBJECT("routine_type", "specific_schema", "specific_name")
-	", ordinal_position, parameter_mode, parameter_name, dtd_identifier AS printed_type FROM information_schema.parameters"
+	", ordinal_position, parameter_mode, parameter_name, dtd_identifier AS printed_type, collation_name AS printed_collation "
+	"FROM information_schema.parameters"
 	NOT_OWN("specific_schema")},
 
     {GROUP_VIEWS, PART_DEFINITION, ALL, .query = OBJECT("'VIEW'", "table_schema", "table_name")
@@ -80,7 +88,7 @@ static const struct object_source sources[] = {
     {GROUP_TRIGGERS, PART_DEFINITION, MYSQL, .query = TRIGGERS("action_statement")},
     /* Without comments and blanks outside of quotes, which MariaDB's client may have taken out of a dump. */
     {GROUP_TRIGGERS, PART_DEFINITION, MARIADB, .query =
-	TRIGGERS("REGEXP_REPLACE(action_statement, '(?s)(''[^'']*'')|/[*](?!!).*?[*]/|(?:--[ \\t]|#)[^\\n]*|[[:space:]]+', '\\\\1')")},
+	TRIGGERS("REGEXP_REPLACE(action_statement, '(?s)(''[^'']*''|\"[^\"]*\"|`[^`]*`)|/[*](?!!).*?[*]/|(?:--[ \\t]|#)[^\\n]*|[[:space:]]+', '\\\\1')")},
 
     /* A server may drop an event that has had its time without telling its replicas. A day covers any time zone. */
     {GROUP_EVENTS, PART_DEFINITION, ALL, .query = OBJECT("'EVENT'", "event_schema", "event_name")

@@ -9,6 +9,7 @@
 #include "core/compare/catalog.h"
 #include "io/clock.h"
 #include "run/compare/chunk_proof.h"
+#include "run/compare/positions.h"
 #include "run/compare/sessions.h"
 #include "run/compare/table.h"
 
@@ -311,6 +312,9 @@ static void broken_tables_tell(struct sessions *sessions, uint64_t nodes, struct
 		bool only_node_fails = !reference->unreadable && reference->sql && sessions->nodes[i].unreadable;
 		unsigned int error = only_reference_fails ? reference->unreadable : sessions->nodes[i].unreadable;
 		if (!only_reference_fails && !only_node_fails)
+			continue;
+		/* The statement that discards it is replicated. */
+		if (error == DISCARDED_ERROR && !positions_await_held(sessions, NODE_BIT(i)))
 			continue;
 		if (error == DISCARDED_ERROR) {
 			finding->outcome = COMPARE_DEFINITION_DIFFERS;

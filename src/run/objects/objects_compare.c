@@ -108,6 +108,11 @@ static bool group_read(struct run *run, struct session *server, enum object_grou
 
 /* --- Proving --- */
 
+static bool is_none_found(struct session *server, const char *counting)
+{
+	return session_read(server, counting) && str_equal(session_found(server), "0");
+}
+
 /* Returns a text that changes with each statement by which the reference changes the group. Returns NULL while such a statement may be under
  * way, or if that is not known. The caller frees. */
 static char *activity_read(struct session *reference, enum object_group group)
@@ -123,8 +128,7 @@ static char *activity_read(struct session *reference, enum object_group group)
 			return nullptr;
 		strbuf_add(&activity, session_found(reference));
 	}
-	bool is_quiet = session_read(reference, OBJECTS_DDL_RUNNING) && str_equal(session_found(reference), "0");
-	return is_quiet ? strbuf_take(&activity) : nullptr;
+	return is_none_found(reference, OBJECTS_DDL_RUNNING) ? strbuf_take(&activity) : nullptr;
 }
 
 /* Lists the group on all servers, and renews the nodes' mismatches. Returns the nodes that have answered. *ret_steady gets those whose
@@ -175,7 +179,8 @@ static void gaps_add(struct run *run, uint64_t nodes, enum object_group group)
  * so a mismatch is a proof only if:
  *  1. Two looks in a row have shown the same.
  *  2. The reference has neither begun nor been running a statement that changes such objects, from before the second look until after it.
- *  3. In that look, the node has applied all that the reference has, and nothing else. */
+ *  3. In that look, the node has applied all that the reference has, and nothing else.
+ *  4. For a sequence, no statement has run on the reference from the first look until the second. */
 static uint64_t group_compare(struct run *run, enum object_group group, uint64_t nodes)
 {
 	struct sessions *sessions = &run->sessions;
@@ -187,7 +192,8 @@ static uint64_t group_compare(struct run *run, enum object_group group, uint64_t
 			break;
 		if (looks)
 			sessions_pause(sessions, group == GROUP_ACCOUNTS ? ACCOUNTS_PAUSE_MS : LOOK_PAUSE_MS);
-		uint64_t answered = look(run, group, open, seen, &steady);
+		bool may_be_unlogged = looks && group == GROUP_SEQUENCES && !is_none_found(&sessions->reference, OBJECTS_LONG_RUNNING);
+		uint64_t answered = look(run, group, open, may_be_unlogged ? 0 : seen, &steady);
 		FOR_EACH_NODE (i, answered)
 			suspected |= run->mismatches[i].count ? NODE_BIT(i) : 0;
 		sessions_drop(sessions, suspected, UNCOMPARED_CHANGING, nullptr);

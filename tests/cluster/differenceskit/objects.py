@@ -1,6 +1,8 @@
 """Accounts, routines, views, triggers, events, sequences and whole definitions: planted differences are named, and equal ones raise no alarm."""
+import contextlib
 import json
 import re
+from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 import equality
@@ -46,6 +48,7 @@ def replaced(noun: str, made: str, before: str, after: str, why: str = "definiti
 FUNCTION = function("").made
 VIEW = "CREATE VIEW {n} AS SELECT n * 2 AS twice, CONCAT('ä', n) AS text, COUNT(*) FROM numbers WHERE NOT n IN (1, 2) AND -n < 5 GROUP BY n"
 TRIGGER = "CREATE TRIGGER {n} BEFORE INSERT ON {n}_table FOR EACH ROW SET NEW.v = /* why */ 1"
+COLOUR = 'CREATE TRIGGER {n} BEFORE INSERT ON {n}_table FOR EACH ROW SET NEW.v = "#fff"'
 EVENT = "CREATE EVENT {n} ON SCHEDULE EVERY 7 DAY DO SET @a = 1"
 CHILD = "p INT, CONSTRAINT {n} FOREIGN KEY (p) REFERENCES numbers (n) ON UPDATE RESTRICT"
 KINDS = {
@@ -67,6 +70,7 @@ KINDS = {
     "f_body": replaced("function", FUNCTION, "CONCAT(p", "CONCAT(-p"),
     "f_parameter": replaced("function", FUNCTION, "p INT", "p BIGINT", "differ"),
     "f_type": replaced("function", FUNCTION, "VARCHAR(20)", "VARCHAR(2)"),
+    "f_collation": replaced("function", FUNCTION, "VARCHAR(20)", "VARCHAR(20) CHARSET utf8mb4 COLLATE utf8mb4_bin", "differ")._replace(servers="mysql8"),
     "f_security": function("ALTER FUNCTION {n} SQL SECURITY INVOKER"),
     "f_missing": function("DROP FUNCTION {n}", "it is missing"),
     "p_body": replaced("procedure", "CREATE PROCEDURE {n} (OUT p DECIMAL(5, 2)) SET p = 1", "= 1", "= 2"),
@@ -76,6 +80,7 @@ KINDS = {
     "v_added": Kind("DO 0", VIEW, "view", "the primary lacks it"),
     "t_added": Kind("CREATE TABLE {n}_table (v INT)", TRIGGER, "trigger", "the primary lacks it"),
     "t_body": replaced("trigger", TRIGGER, "1", "2")._replace(made=f"CREATE TABLE {{n}}_table (v INT); {TRIGGER}"),
+    "t_text": replaced("trigger", COLOUR, "#fff", "#000")._replace(made=f"CREATE TABLE {{n}}_table (v TEXT); {COLOUR}"),
     "e_schedule": Kind(EVENT, "ALTER EVENT {n} ON SCHEDULE EVERY 8 DAY", "event", "definition"),
     "e_missing": Kind(EVENT, "DROP EVENT {n}", "event", "it is missing"),
     "e_added": Kind("DO 0", EVENT, "event", "the primary lacks it"),
@@ -184,6 +189,37 @@ def changes_raise_no_alarm(lab):
     return f"{whole} of 4 comparisons were whole"
 
 
+def replicated_statements_raise_no_alarm(lab):
+    """A replica runs each of these a little differently, or later."""
+    primary, late = lab.node(lab.primary()).name, replicas(lab)[0]
+    make(lab, "alike", ["CREATE USER maker; CREATE DEFINER = maker PROCEDURE p () DO 0; GRANT EXECUTE ON PROCEDURE p TO maker",
+                        "SET sql_mode = 'NO_DIR_IN_CREATE'; CREATE PROCEDURE q () DO 0; CREATE TABLE t (id INT PRIMARY KEY, v INT); CREATE TABLE held LIKE t"])
+    expect_equal(lab)
+    if lab.flavour.name == "mariadb":
+        lab.sql(primary, "CREATE SEQUENCE alike.s")
+        with ThreadPoolExecutor() as pool:
+            slow = pool.submit(lab.sql, primary, "USE alike; INSERT INTO t SELECT NEXTVAL(s), SLEEP(1) FROM seq_1_to_8", timeout=60)
+            lab.wait_until(lambda: lab.sql(primary, "SELECT next_not_cached_value > 1 FROM alike.s") == [["1"]], 10, "the sequence to move")
+            status, said = equality.compare(lab, primary, "alike.s")
+            check(status != 1 and not slow.done(), f"during a statement that uses a sequence: {status}, {notable(said)}")
+    with contextlib.closing(lab.session(late)) as holder:
+        holder.cursor().execute("LOCK TABLES alike.held READ")
+        lab.sql(primary, "INSERT INTO alike.held VALUES (1, 1); ALTER TABLE alike.t DISCARD TABLESPACE")
+        said = equality.compare(lab, primary, "alike.t")[1]
+    lab.sql(primary, "DROP DATABASE alike; DROP USER maker")
+    check(not [finding for finding in said["findings"] if "differ" in finding["result"]], f"a replica that lags differs: {notable(said)}")
+
+
+def a_switchover_takes_the_equal_replica(lab):
+    for place in 0, 1:
+        ready(lab)
+        stray, equal = replicas(lab)[place], replicas(lab)[1 - place]
+        behind_the_back(lab, stray, "CREATE USER stray")
+        ends(lab, stray, 0, f"{equal} is the primary now", "switchover")
+        lab.sql(equal, "DROP USER IF EXISTS stray")
+    ready(lab)
+
+
 def a_conversion_in_a_pass_is_no_difference_of_rows(lab):
     """The engine stops after the table's first chunk, and goes on when one replica has converted the table."""
     make(lab, "converted", ["CREATE TABLE a (id INT PRIMARY KEY, v VARCHAR(9)) CHARSET latin1", "INSERT INTO a SELECT n, 'ä' FROM numbers"])
@@ -256,6 +292,8 @@ def a_switchover_asks_and_the_background_tells(lab):
 TESTS = [("objects are equal after each way of copying, and after a switchover", copies_are_equal),
          ("MyISAM is compared, and MEMORY is no reason for status 2", other_engines_are_compared),
          ("changes of passwords and schemas raise no alarm", changes_raise_no_alarm),
+         ("statements that a replica runs differently or later raise no alarm", replicated_statements_raise_no_alarm),
+         ("a switchover passes over a replica with a stray account", a_switchover_takes_the_equal_replica),
          ("a table that one replica converts during a pass has no differing rows", a_conversion_in_a_pass_is_no_difference_of_rows),
          ("another password stops a switchover, is shown, and rebuilds nobody", a_switchover_asks_and_the_background_tells),
          ("planted differences of objects are named, with statements that end them", planted_objects_are_named)]
