@@ -20,6 +20,8 @@ enum {
 #define NOT_OF_DEFINER                                                                                                                \
 	NOT_AUTOMATIC " AND NOT EXISTS (SELECT 1 FROM mysql.proc AS p WHERE p.db = t.db AND p.name = t.routine_name AND p.definer = " \
 		      "CONCAT(t.user, '@', t.host))"
+/* mariadb-install-db grants PROXY to a name at the machine's own host name, which is no account. */
+#define OF_AN_ACCOUNT " WHERE EXISTS (SELECT 1 FROM mysql.global_priv AS g WHERE g.user = t.user AND g.host = t.host)"
 /* MariaDB leaves a setting out of an account's JSON until it is first set. */
 #define SETTING(name, usual) ", NULLIF(JSON_VALUE(priv, '$." name "'), '" usual "') AS " name
 /* Each MariaDB server salts a replicated password for itself with these plugins. */
@@ -60,7 +62,7 @@ static const struct object_source sources[] = {
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "tables_priv")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "columns_priv")},
     {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "procs_priv") NOT_OF_DEFINER},
-    {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "proxies_priv")},
+    {GROUP_ACCOUNTS, PART_PRIVILEGES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "proxies_priv") OF_AN_ACCOUNT},
     {GROUP_ACCOUNTS, PART_ROLES, MARIADB, .query = GRANTS(ACCOUNT_OR_ROLE, "roles_mapping")},
     {GROUP_ACCOUNTS, PART_ROLES, MYSQL_8, .query = GRANTS(OBJECT("'USER'", "to_host", "to_user"), "role_edges")},
     {GROUP_ACCOUNTS, PART_ROLES, MYSQL_8, .query = GRANTS(ACCOUNT, "default_roles")},

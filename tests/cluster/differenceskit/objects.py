@@ -14,7 +14,7 @@ from differenceskit.hot import writing
 from differenceskit.planted import behind_the_back, make
 from durabilitykit.look import set_parameters, wait_whole
 from rejoinkit.data import worker_log
-from suite import check
+from suite import check, check_law
 from upkeepkit.command import ends, ready
 
 SECRET = "Secret-7-of-nine"
@@ -64,6 +64,7 @@ KINDS = {
     "a_table": account("REVOKE UPDATE ON numbers FROM {n}", "its privileges", "; GRANT UPDATE, DELETE ON numbers TO {n}"),
     "a_column": account("GRANT UPDATE (n) ON numbers TO {n}", "its privileges"),
     "a_routine": account("GRANT EXECUTE ON PROCEDURE {n}_p TO {n}", "its privileges", "; CREATE PROCEDURE {n}_p () DO 0"),
+    "a_proxy": account("GRANT PROXY ON root@localhost TO {n}", "its privileges", servers="mariadb"),
     "a_dynamic": account("GRANT XA_RECOVER_ADMIN ON *.* TO {n}", "its privileges", servers="mysql8"),
     "a_role": account("REVOKE {n}_r FROM {n}", "its roles", "; CREATE ROLE {n}_r; GRANT {n}_r TO {n}", NEW),
     "role_grant": Kind("CREATE ROLE {n}", "GRANT SELECT ON {s}.* TO {n}", "role", "its privileges", "mariadb"),
@@ -207,7 +208,7 @@ def replicated_statements_raise_no_alarm(lab):
         lab.sql(primary, "INSERT INTO alike.held VALUES (1, 1); ALTER TABLE alike.t DISCARD TABLESPACE")
         said = equality.compare(lab, primary, "alike.t")[1]
     lab.sql(primary, "DROP DATABASE alike; DROP USER maker")
-    check(not [finding for finding in said["findings"] if "differ" in finding["result"]], f"a replica that lags differs: {notable(said)}")
+    check_law(not [finding for finding in said["findings"] if "differ" in finding["result"]], f"a replica that lags differs: {notable(said)}")
 
 
 def a_switchover_takes_the_equal_replica(lab):
