@@ -13,19 +13,29 @@ rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/a
 # The parts of the interface to processes share their helpers.
 rings="$rings io/proc/proc,proc_child,proc_diag,proc_help,proc_isolation,proc_net,proc_unit"
 
-symbols() { # a line for each: FILE U NAME, or another letter where the file defines it
+objects() { # a line for each: FILE, and its object or else "module" or "unbuilt"
 	(cd "$src/src" && find core io run cli -name '*.c' ! -name metadata_text.c) | sort | while read -r file; do
 		file=${file%.c}
 		object=src/${file%/*}/libsystole_a-${file##*/}.o
 		[ -e "$object" ] || object=src/$file.o
 		# Of io, only what is in libio.a has such an object. A module is linked by itself, and can call no other folder.
 		if [ "${file%%/*}" = io ] && [ ! -e "$object" ]; then
-			echo "$file T module:$file"
+			echo "$file module"
 			continue
 		fi
 		[ -e "$object" ] || object=$(find "src/${file%/*}" -maxdepth 1 -name "*systole*-${file##*/}.o")
-		{ $nm -g "$object" || echo "? unbuilt"; } 2> /dev/null | $awk -v file="$file" '{ print file, $(NF - 1), $NF }'
+		echo "$file ${object:-unbuilt}"
 	done
+}
+
+# One nm reads all objects, because each start of it loads the linker's plugins.
+symbols() { # a line for each: FILE U NAME, or another letter where the file defines it
+	listed=$(objects)
+	{ echo "$listed"; echo "$listed" | $awk '$2 ~ /\.o$/ { print $2 }' | xargs $nm -gA; } | $awk '
+	NF == 2 && $2 == "module" { print $1, "T", "module:" $1; next }
+	NF == 2 { file[$2] = $1; unread[$1]; next }
+	{ sub(/:.*/, "", $1); print file[$1], $(NF - 1), $NF; delete unread[file[$1]] }
+	END { for (name in unread) print name, "?", "unbuilt" }'
 }
 
 violations() { # of the lines of symbols()
