@@ -152,6 +152,9 @@ tests_fuzz_fuzz_version_LDFLAGS = $(LDFLAGS_FUZZER)
 LDFLAGS_FUZZER = $(AM_LDFLAGS) -fsanitize=fuzzer
 endif
 
+# Programs without flags of their own share their objects.
+tests/unit/%.o: AM_CPPFLAGS += $(XML_CFLAGS)
+
 # The pure core is tested with nothing beside it.
 CORE_LDADD = libcore.a libbase.a $(ZLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_address_LDADD = $(CORE_LDADD)
@@ -187,7 +190,6 @@ tests_unit_test_watch_LDADD = $(CORE_LDADD)
 tests_unit_test_lag_SOURCES = src/cli/metrics/lag.c tests/unit/test_lag.c
 tests_unit_test_lag_LDADD = $(CORE_LDADD)
 tests_unit_test_options_LDADD = $(CORE_LDADD)
-tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 # The commands run against fake_cluster.c, which takes the place of these functions.
 FAKED = cluster_quorum proc_help cluster_begin cluster_cib cluster_attr_query cluster_node_local cluster_nodes_query cluster_clone cluster_group_claim \
@@ -201,7 +203,6 @@ UNIT_TESTS += tests/unit/test_json tests/unit/test_virtual_ip
 UNIT_TESTS += tests/unit/test_watch
 endif
 tests_unit_test_commands_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/fake_comparison.c tests/unit/test_commands.c
-tests_unit_test_commands_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_commands_LDFLAGS = $(AM_LDFLAGS) $(FAKED:%=-Wl,--wrap=%)
 tests_unit_test_commands_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 FAKED += survey_take compare_options outside_observe outside_wait
@@ -209,23 +210,17 @@ FAKED += attribute_query attribute_read attribute_set cluster_attr_give note_set
 FAKED += objects_compare
 FAKED += page_request_begin comparison_open comparison_close comparison_restrict comparison_leave_out comparison_hurry comparison_step
 tests_unit_test_kinds_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/fake_comparison.c tests/unit/test_kinds.c
-tests_unit_test_kinds_CPPFLAGS = $(tests_unit_test_commands_CPPFLAGS)
 tests_unit_test_kinds_LDFLAGS = $(tests_unit_test_commands_LDFLAGS)
 tests_unit_test_kinds_LDADD = $(tests_unit_test_commands_LDADD)
 tests_unit_test_maintenance_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/fake_comparison.c tests/unit/test_maintenance.c
-tests_unit_test_maintenance_CPPFLAGS = $(tests_unit_test_commands_CPPFLAGS)
 tests_unit_test_maintenance_LDFLAGS = $(tests_unit_test_commands_LDFLAGS)
 tests_unit_test_maintenance_LDADD = $(tests_unit_test_commands_LDADD)
-tests_unit_test_command_line_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_command_line_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_node_view_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_node_view_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_json_CPPFLAGS = $(AM_CPPFLAGS) $(JANSSON_CFLAGS)
 tests_unit_test_json_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_series_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_site_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_site_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_virtual_ip_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_virtual_ip_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_guard_LDADD = $(CORE_LDADD)
 tests_unit_test_progress_LDADD = $(CORE_LDADD)
@@ -236,13 +231,10 @@ tests_unit_test_plugin_SOURCES = $(systole_kill_la_SOURCES) tests/unit/test_plug
 tests_unit_test_plugin_LDADD = $(CORE_LDADD)
 tests_unit_test_silent_SOURCES = src/plugin/statement.c tests/unit/test_silent.c
 tests_unit_test_silent_LDADD = $(CORE_LDADD)
-tests_unit_test_survivors_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_survivors_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_overview_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_overview_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_pace_LDADD = $(CORE_LDADD)
 tests_unit_test_record_LDADD = $(CORE_LDADD)
-tests_unit_test_redact_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_redact_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
 tests_unit_test_amnesia_LDADD = $(CORE_LDADD)
@@ -257,11 +249,8 @@ tests_unit_test_settings_LDADD = $(CORE_LDADD)
 tests_unit_test_setup_LDADD = $(CORE_LDADD)
 tests_unit_test_restore_SOURCES = src/run/backup/backup.c tests/unit/test_restore.c
 tests_unit_test_restore_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
-tests_unit_test_rules_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_rules_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
-tests_unit_test_safety_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_safety_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_troubles_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_troubles_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation.c \
@@ -283,7 +272,6 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation_standing.c \
 	tests/unit/simulation_witness.c \
 	tests/unit/test_simulation.c
-tests_unit_test_simulation_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_simulation_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_instances_SOURCES = src/io/cluster/cluster_instances.c src/io/hazards/cluster_xpath.c tests/unit/test_instances.c
 tests_unit_test_instances_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
@@ -324,7 +312,7 @@ endif
 
 # The enumerations and the simulation take minutes, above all with sanitizers. "make check-quick" leaves them out.
 SLOW_TESTS = tests/unit/test_enumerate tests/unit/test_enumerate_writes tests/unit/test_simulation
-QUICK_TESTS = $(filter-out $(SLOW_TESTS),$(check_PROGRAMS)) tests/deletions tests/layers tests/manual tests/statements
+QUICK_TESTS = $(filter-out $(SLOW_TESTS),$(UNIT_TESTS)) $(FUZZ_TESTS) tests/deletions tests/layers tests/manual tests/statements
 check-quick:
 	$(MAKE) $(AM_MAKEFLAGS) check TESTS='$$(QUICK_TESTS)'
 .PHONY: check-quick
