@@ -159,6 +159,20 @@ TEST(a_missing_primary_sends_two_messages_whatever_the_replicas_say)
 	assert_sent(OUTAGE OUTAGE_OVER);
 }
 
+/* db-state follows a promotion only after ten seconds. */
+TEST(a_stall_of_a_new_primary_is_told_at_the_first_look)
+{
+	const char *const words[] = {"primary", "replica", "promoting", "starting", nullptr};
+	for (size_t i = 0; i < countof(words); i++) {
+		reset(nullptr);
+		cluster_make("PRR");
+		reports(&nodes[0], words[i], REASON_WRITES_LOCKED, "writes wait for a lock");
+		str_set(&nodes[0].stall, nodes[0].trouble);
+		watcher_look(0);
+		assert_sent(UNSEEN);
+	}
+}
+
 TEST(what_outlasts_an_outage_is_named_and_gets_its_own_end)
 {
 	lasts("RR-", 10);
@@ -515,6 +529,7 @@ int main(void)
 	    cmocka_unit_test_setup(a_healthy_cluster_and_short_troubles_send_nothing, reset),
 	    cmocka_unit_test_setup(a_broken_replica_sends_two_messages_whatever_follows_from_it, reset),
 	    cmocka_unit_test_setup(a_missing_primary_sends_two_messages_whatever_the_replicas_say, reset),
+	    cmocka_unit_test_setup(a_stall_of_a_new_primary_is_told_at_the_first_look, reset),
 	    cmocka_unit_test_setup(what_outlasts_an_outage_is_named_and_gets_its_own_end, reset),
 	    cmocka_unit_test_setup(a_trouble_that_flaps_sends_one_message_and_one_at_its_end, reset),
 	    cmocka_unit_test_setup(a_trouble_that_one_node_sees_is_not_ended_by_the_others, reset),

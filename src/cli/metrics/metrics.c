@@ -14,6 +14,7 @@
 #include "cli/view/site.h"
 #include "cli/view/summary.h"
 #include "core/facts/reason.h"
+#include "core/facts/verdict.h"
 
 static const struct {
 	const char *name, *help;
@@ -177,6 +178,10 @@ bool metric_has_reason(const struct node_view *node, enum reason reason)
 
 char *metric_state_label(const struct node_view *node)
 {
+	/* Rules know a primary by this label, and db-state follows a promotion only when Pacemaker's transition is over. */
+	bool word_is_late = node->published.role == ROLE_PRIMARY && node_has_server(node) && !state_is_of_primary(node_state_now(node));
+	if (word_is_late && !node_sighted_word(node))
+		return str_dup(STATE_PRIMARY);
 	bool word_holds = node->online && !node->failure && node->state != NODE_NO_WORD && !node_sighted_word(node);
 	char *state = word_holds ? str_dup(node_word(node)) : node_state(node);
 	size_t n = strcspn(state, ":0123456789");
