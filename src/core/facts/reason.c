@@ -430,8 +430,7 @@ static const struct {
 	"Fix the cause, then run the command. \"the copy needs N MB, and M MB are free in DATADIR\": the old data stays until "
 	"the node is in sync, so both must have room; or empty the data directory yourself."},
     [REASON_NEVER_IN_SYNC] = {"never-in-sync", SEVERITY_PROBLEM, TOPIC_PROVISIONING,
-	"\"provisioning stopped: after N attempts in a row this node was never in sync: ... After you have fixed "
-	"that: COMMAND\"",
+	"\"provisioning stopped: after N attempts in a row this node was never in sync: ... Fix the cause, then: COMMAND\"",
 	"Each copy was followed at once by the errant transaction or the error that the message names. Change a MEMORY table to InnoDB."},
     [REASON_REBUILDS_REPEAT] = {"rebuilds-repeat", SEVERITY_PROBLEM, TOPIC_PROVISIONING,
 	"\"provisioning stopped: this node has diverged again after N rebuilds. Last cause: ...\"",

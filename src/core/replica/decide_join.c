@@ -183,7 +183,7 @@ struct verdict decide_replace(const struct config *config, const struct facts *f
 		    verdict_because(REASON_REBUILDS_REPEAT, OCF_DEGRADED,
 				    "provisioning stopped: this node has diverged again after %llu rebuilds. Last cause: %.240s",
 				    (unsigned long long)facts->rebuilds, facts->rebuild_cause ? facts->rebuild_cause : what),
-		    "After you have fixed that: %.200s", command);
+		    "Fix the cause, then: %.200s", command);
 	}
 	if (facts->replaced >= COPIES_MAX && facts->fill_asked != TRI_YES) {
 		_cleanup_free_ char *command = fill_command(config);
@@ -191,7 +191,7 @@ struct verdict decide_replace(const struct config *config, const struct facts *f
 		    verdict_because(REASON_NEVER_IN_SYNC, OCF_DEGRADED,
 				    "provisioning stopped: after %llu attempts in a row this node was never in sync: %.160s",
 				    (unsigned long long)facts->replaced, facts->rebuild_cause ? facts->rebuild_cause : what),
-		    "After you have fixed that: %.200s", command);
+		    "Fix the cause, then: %.200s", command);
 	}
 	_cleanup_free_ char *why = str_printf("%s: %.300s; this node is rebuilt", state, what);
 	return provision(config, facts, primary, why);
