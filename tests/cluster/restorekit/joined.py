@@ -263,7 +263,7 @@ def killed_in_rounds(lab):
         bad_hour.await_running(lab, lambda old=before: (note := bad_hour.text_of(lab, BESIDE + "/.systole-checkpoint")) != old and re.search("first=[1-9]", note),
                                "a batch to begin")
         time.sleep(draw.uniform(0, 0.1))
-        lab.node(1).run(f"kill -9 $(cat /run/restoring) $(pgrep -f 'datadir={BESIDE}'); until [ -s /run/status ]; do sleep 0.1; done", timeout=90)
+        lab.node(1).run(f"kill -9 $(cat /run/restoring) $(pgrep -f '[d]atadir={BESIDE}'); until [ -s /run/status ]; do sleep 0.1; done", timeout=90, check=True)
         check("Beginning again" not in bad_hour.text_of(lab, "/run/said"), bad_hour.text_of(lab, "/run/said"))
     with beside(lab, 1, "--latest", says="Going on where") as said:
         check("Beginning again" not in said, said)
