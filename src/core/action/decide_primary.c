@@ -199,6 +199,17 @@ static bool may_have_all(const struct facts *facts, uint64_t k)
 	return facts->stuck == TRI_YES && facts->server.clients >= k && facts->marked == TRI_UNKNOWN && facts->back_failed != TRI_YES;
 }
 
+/* Tells whether the primary should not try its connected replicas yet. All writes wait for seconds during a try that fails, and whoever has
+ * asked for a waiver wants them to go on until a replica is repaired. */
+static bool replicas_are_silent(const struct facts *facts, uint64_t k)
+{
+	uint64_t healthy = 0;
+	array_each (peer, facts->peers, facts->peer_count)
+		healthy += peer->role == ROLE_REPLICA && peer->ill != TRI_YES;
+	return facts->back_failed == TRI_YES ||
+	       (facts->record.waiver == WAIVER_COMMAND && facts->peers_known == TRI_YES && healthy < k && acknowledging(facts) >= k);
+}
+
 static struct verdict decide_primary_waits(const struct config *config, const struct facts *facts, uint64_t k)
 {
 	const struct server_facts *server = &facts->server;
@@ -207,11 +218,11 @@ static struct verdict decide_primary_waits(const struct config *config, const st
 	bool alone = facts->record.mode == RECORD_ALONE && (!durability_insists(config, facts) || was_only);
 	/* In effect: nothing waits for anybody. Semi-sync that somebody has switched off before that looks the same. */
 	if (alone && (was_only || facts->released == TRI_YES) && server->source_on == TRI_NO &&
-	    (acknowledging(facts) < k || facts->back_failed == TRI_YES))
+	    (acknowledging(facts) < k || replicas_are_silent(facts, k)))
 		return verdict_because(
 		    REASON_NO_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED,
 		    "running without replicas: new commits exist only on this node (%llu of %llu semi-sync replicas connected)%s",
-		    (unsigned long long)(facts->back_failed == TRI_YES ? 0 : acknowledging(facts)), (unsigned long long)k,
+		    (unsigned long long)(replicas_are_silent(facts, k) ? 0 : acknowledging(facts)), (unsigned long long)k,
 		    waiver_text(config, facts));
 	bool waits = server->source_on == TRI_YES && server->wait_count == k;
 	if (!waits || server->lossless == TRI_NO) {
