@@ -216,7 +216,8 @@ char *why_not_run_alone(const struct overview *overview, const struct database *
 	if (!primary_waits_for_replicas(primary) && node_state_now(primary) == NODE_PRIMARY_ALONE)
 		return str_printf("%s is running without replicas already: there is nothing to do", primary->name);
 	if (!primary_waits_for_replicas(primary))
-		return str_dup("no commits wait for a replica: there is nothing to do");
+		return str_dup("the primary reports no commits that wait for a replica: there is nothing to do. If writes have only just "
+			       "stopped, try again in 15 s");
 	/* COMPAT 0.6.0: it reads no request. */
 	if (primary->published.assumes_adaptive == TRI_YES)
 		return str_printf("the agent on %s is too old for this command: upgrade Systole there", primary->name);
