@@ -228,8 +228,11 @@ TEST(a_replica_says_that_its_disk_takes_no_writes)
 
 	facts.disk.state = DISK_FULL;
 	_cleanup_free_ char *full = state_text(&ctx.config, &facts, true);
-	assert_null(strstr(well, "ill="));
-	assert_non_null(strstr(full, " role=replica ") && strstr(full, " ill=yes") ? full : nullptr);
+	facts.disk = (struct disk_facts){.state = DISK_WRITES, .ms = 2000, .counted = TRI_YES, .requests = 4};
+	_cleanup_free_ char *slow = state_text(&ctx.config, &facts, true);
+	assert_false(strstr(well, "ill=") || strstr(well, "disk="));
+	assert_true(strstr(full, " role=replica ") && strstr(full, " ill=yes") && strstr(full, " disk=fault"));
+	assert_true(strstr(slow, " ill=yes") && !strstr(slow, "disk="));
 	context_end(&ctx, &facts);
 }
 

@@ -178,6 +178,7 @@ struct peer_facts {
 	enum tri diverged;    /* so it says, and keeps what it has */
 	enum tri worker;      /* its server is being brought back, or its data copied */
 	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
+	enum tri disk_fault;  /* its disk takes no writes at all, so it acknowledges nothing; a slow one is only ill */
 	enum tri stopped;     /* its applier has an error, so it is no candidate */
 	enum tri damaged;     /* one of its pages is */
 	enum tri pages_clean; /* see struct facts */

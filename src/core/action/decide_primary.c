@@ -199,15 +199,13 @@ static bool may_have_all(const struct facts *facts, uint64_t k)
 	return facts->stuck == TRI_YES && facts->server.clients >= k && facts->marked == TRI_UNKNOWN && facts->back_failed != TRI_YES;
 }
 
-/* Tells whether the primary should not try its connected replicas yet. All writes wait for seconds during a try that fails, and whoever has
- * asked for a waiver wants them to go on until a replica is repaired. */
+/* Tells whether the primary should not try its connected replicas yet: all writes wait for seconds during a try that fails. */
 static bool replicas_are_silent(const struct facts *facts, uint64_t k)
 {
-	uint64_t healthy = 0;
+	uint64_t storing = 0;
 	array_each (peer, facts->peers, facts->peer_count)
-		healthy += peer->role == ROLE_REPLICA && peer->ill != TRI_YES;
-	return facts->back_failed == TRI_YES ||
-	       (facts->record.waiver == WAIVER_COMMAND && facts->peers_known == TRI_YES && healthy < k && acknowledging(facts) >= k);
+		storing += peer->role == ROLE_REPLICA && peer->disk_fault != TRI_YES;
+	return facts->back_failed == TRI_YES || (facts->peers_known == TRI_YES && storing < k && acknowledging(facts) >= k);
 }
 
 static struct verdict decide_primary_waits(const struct config *config, const struct facts *facts, uint64_t k)

@@ -322,6 +322,7 @@ static const struct fact_row peer_rows[] = {
     {"diverged", FACT_NAMES, PEER(diverged), tri_names},
     {"worker", FACT_NAMES, PEER(worker), tri_names},
     {"ill", FACT_NAMES, PEER(ill), tri_names},
+    {"disk_fault", FACT_NAMES, PEER(disk_fault), tri_names},
     {"stopped", FACT_NAMES, PEER(stopped), tri_names},
     {"no_address", FACT_NAMES, PEER(no_address), tri_names},
     {"damaged", FACT_NAMES, PEER(damaged), tri_names},

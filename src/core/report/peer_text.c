@@ -63,6 +63,8 @@ static char *rare_fields(const struct facts *facts)
 		strbuf_addf(&out, " uuid=%.36s", facts->server.uuid);
 	if (facts->server.unguarded == TRI_YES)
 		strbuf_add(&out, " unguarded=yes");
+	if (facts->local_role == ROLE_REPLICA && decide_disk(facts, OCF_DEGRADED).step != STEP_NONE)
+		strbuf_add(&out, " disk=fault");
 	if (facts->address_fault)
 		strbuf_add(&out, " no_address=yes");
 	if (facts->damage)
@@ -185,6 +187,7 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->diverged = tri_of(str_equal(fields_get(fields, "diverged"), "yes"));
 	peer->worker = tri_of(str_equal(fields_get(fields, "worker"), "yes"));
 	peer->ill = tri_of(str_equal(fields_get(fields, "ill"), "yes"));
+	peer->disk_fault = tri_of(str_equal(fields_get(fields, "disk"), "fault"));
 	peer->stopped = tri_of(str_equal(fields_get(fields, "stopped"), "yes"));
 	peer->damaged = tri_of(str_equal(fields_get(fields, "pages"), "damaged"));
 	peer->pages_clean = tri_of(str_equal(fields_get(fields, "pages"), "clean"));

@@ -221,6 +221,12 @@ def with_adaptive(test):
     return run
 
 
+def allocate_redo_logs(lab):
+    """Makes the servers like those that have once filled their redo log. A younger MariaDB aborts when its disk is full."""
+    for node in lab.nodes:
+        node.run(f"f={DATADIR}/ib_logfile0; test ! -e $f || fallocate -l $(stat -c %s $f) $f", check=True)
+
+
 def acknowledged_since(application, moment):
     return len(application.log().times(after=moment))
 

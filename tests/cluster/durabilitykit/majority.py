@@ -9,11 +9,13 @@ from rejoinkit.data import diverge, wait_refilled, write_on
 from rejoinkit.objects import nothing_prepared
 from suite import Trial, check, check_law
 
-from .look import (DATADIR, acknowledging, break_server, expect_silence, mend_all, mend_server, others, reset_binlogs, run_alone,
-                   set_parameter, set_parameters, wait_acknowledging, wait_for_mode, wait_for_sentence, wait_whole)
+from .look import (DATADIR, acknowledging, allocate_redo_logs, break_server, expect_silence, mend_all, mend_server, others, reset_binlogs,
+                   run_alone, set_parameter, set_parameters, wait_acknowledging, wait_for_mode, wait_for_sentence, wait_whole)
 
 ADAPTIVE_S = 20         # in this time a primary with durability=adaptive has gone on without its replicas
 COPY_S = 120
+TRIED_AGAIN_S = 35      # in this time a primary tries whether its connected replicas acknowledge again
+TRY_S = 5               # a try that fails stops all writes for longer
 PRIVATE = "ann-4711"    # the key of a row
 
 
@@ -142,22 +144,47 @@ def standby_and_crash(lab):
     return trial.note
 
 
-def disks_full(lab):
-    """Writes wait, go on by the command, and are replicated again when the disks have room."""
-    with Trial(lab, expect_move=False, writers=1, settle=240) as trial, contextlib.ExitStack() as faults:
-        for name in others(lab, trial.before):
-            lab.fault("disk-full", name)
-            faults.callback(lab.fault, "clear-disk-full", name)
-        # A relay log still has room in its last block.
-        lab.sql(trial.before, "CREATE TABLE lab.wide AS SELECT REPEAT('x', 1000000) AS filler", timeout=3, check=False)
-        expect_advice(lab, trial.before)
-        expect_silence(trial.application, 3, "though no replica has room for them")
-        run_alone(lab, trial.before)
-        trial.application.wait_for_ack(after=time.monotonic())
-        faults.close()
+@contextlib.contextmanager
+def replicas_without_room(lab):
+    """Fills the disks of all replicas. When they have room again, commits must wait for them as before."""
+    allocate_redo_logs(lab)
+    with Trial(lab, expect_move=False, writers=1, settle=240) as trial:
+        with contextlib.ExitStack() as faults:
+            for name in lab.database_names(others(lab, trial.before)):
+                lab.fault("disk-full", name)
+                faults.callback(lab.fault, "clear-disk-full", name)
+            # A relay log still has room in its last block.
+            lab.sql(trial.before, "CREATE TABLE lab.wide AS SELECT REPEAT('x', 1000000) AS filler", timeout=3, check=False)
+            yield trial
+            check(acknowledging(lab, trial.before), "no replica has stayed connected")
         lab.cleanup()
         wait_for_mode(lab, "majority", 2 * COPY_S)
     lab.sql(trial.after, "DROP TABLE IF EXISTS lab.wide")
+
+
+def expect_steady_writes(application):
+    """Once writes go on, no replica that stays connected stops them again."""
+    began = application.wait_for_ack(after=time.monotonic(), timeout=2 * ADAPTIVE_S)
+    time.sleep(TRIED_AGAIN_S)
+    pauses = [length for length, start in application.log().gaps(until=time.monotonic()) if start >= began]
+    check(max(pauses) < TRY_S, f"writes paused again for {max(pauses):.1f} s")
+
+
+def disks_full(lab):
+    """Writes wait, and go on by the command."""
+    with replicas_without_room(lab) as trial:
+        expect_advice(lab, trial.before)
+        expect_silence(trial.application, 3, "though no replica has room for them")
+        run_alone(lab, trial.before)
+        expect_steady_writes(trial.application)
+    return trial.note
+
+
+def only_disk_full(lab):
+    """With nothing set, the primary of a pair goes on by itself."""
+    with replicas_without_room(lab) as trial:
+        wait_for_sentence(lab, "running without replicas: new commits", 60, "crm_mon to say that the primary is alone")
+        expect_steady_writes(trial.application)
     return trial.note
 
 
@@ -295,5 +322,6 @@ TESTS = [
 ]
 OF_WITNESS_PAIR = [
     ("a pair with a witness goes on without its replica", pair_goes_on),
+    ("a pair with a witness goes on beside its replica's full disk", only_disk_full),
     ("a pair with a witness and durability=majority rebuilds its replica", only_replica_rebuilt),
 ]
