@@ -173,11 +173,13 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 	struct seen seen = seen_read(ctx, NOTE_GREY);
 	if (has_lapsed(ctx, &seen, now))
 		seen = (struct seen){.pid = (uint64_t)ctx->server.pid, .since_ms = now};
-	if (!seen.looks || written != seen.written) {
+	bool ill = !locked && facts_disk_ill(facts);
+	/* That time is not the server's. Counted, it would make a hang of the moment in which the commits are released. */
+	bool awaits_replicas = !locked && !ill && facts->server.waiting > 0;
+	if (!seen.looks || written != seen.written || awaits_replicas) {
 		seen.still_ms = now;
 		seen.written = written;
 	}
-	bool ill = !locked && facts_disk_ill(facts);
 	if (!ill)
 		seen.ill_looks = 0;
 	else if (!seen.ill_looks)

@@ -82,10 +82,14 @@ def break_replicas(lab, trial):
     expect_advice(lab, trial.before)
 
 
+def hangs_logged(lab, name):
+    return lab.node(name).run("cat /var/log/pacemaker/pacemaker.log", check=True).stdout.count("the server hangs")
+
+
 def by_command(lab):
     """Both replicas are broken. The command lets writes go on, and that ends with the first replica that is back."""
     with Trial(lab, expect_move=False, writers=1) as trial:
-        first = others(lab, trial.before)[0]
+        first, hangs = others(lab, trial.before)[0], hangs_logged(lab, trial.before)
         code, text = systole(lab, first, "run-alone", "--yes")
         check(code == 1 and "nothing to do" in plain(text), f"a healthy cluster is not refused: {text}")
         try:
@@ -98,6 +102,7 @@ def by_command(lab):
             took = trial.application.wait_for_ack(after=asked) - asked
             said = wait_for_sentence(lab, "running without replicas: new commits", 30, "crm_mon to say that it is alone")
             says(lab, first, "running without replicas until one has caught up")
+            check(hangs_logged(lab, trial.before) == hangs, "the wait for replicas was taken for a hang of the primary")
             mend_server(lab, first)
             lab.cleanup(first)
             wait_for_mode(lab, "majority", 60, enough=2)
