@@ -15,7 +15,7 @@ const struct attribute_row attribute_rows[] = {
     [ATTRIBUTE_HOOK_FAILURE] = {"%-hook", .in_cib = true, .meaning =
 	"Set while the node's [on_role_change](../how-to/load-balancers.md#when-it-fails) fails: why"},
     [ATTRIBUTE_PROBLEM] = {"%-problem", .in_cib = true, .meaning =
-	"From Pacemaker 2.1.6 on: the message of a problem that [has lasted for 50 seconds](../reference/states.md#what-crm_mon-shows)"},
+	"The message of a problem that [has lasted for 50 seconds](../reference/states.md#what-crm_mon-shows)"},
     [ATTRIBUTE_CHANGE] = {"%-change", .in_cib = true, .meaning =
 	"The last change of the primary, for three seconds. An alert agent of your own can select it"},
     [ATTRIBUTE_SCORE] = {"master-%", .meaning = "The promotion score, on each node that may be promoted", .in_cib = true},

@@ -90,9 +90,8 @@ static int entry_delete(const struct context *ctx, const char *operation, const 
 			   &(struct error){0});
 }
 
-/* Feature sets of Pacemaker. From 2.1.6 on, crm_mon hides a degraded result that is older than the failure-timeout. From 2.1.7 on, a change
- * of an entry by cibadmin makes the nodes elect a DC, and send their entries anew. */
-#define FIRST_THAT_HIDES "3.17.4"
+/* The feature set of Pacemaker 2.1.7. From there on, a change of an entry by cibadmin makes the nodes elect a DC, and send their entries
+ * anew. */
 #define FIRST_THAT_ELECTS "3.19.0"
 
 static bool pacemaker_has(const struct context *ctx, const char *feature_set)
@@ -167,14 +166,10 @@ static bool is_passing(const struct context *ctx, const struct verdict *verdict)
 	return (of_new_primary || of_its_replica) && promotion_age_ms(ctx) < SETTLING_MS;
 }
 
-/* The recommended failure-timeout is 60 s. Before crm_mon hides a result for its age, an attribute takes over. The result cannot be renewed:
- * a change of its entry makes Pacemaker elect a DC, and to return it again has the risks above. */
-#define HIDDEN_SOON_MS 50000
-
-static bool result_is_hidden_soon(const struct context *ctx)
-{
-	return pacemaker_has(ctx, FIRST_THAT_HIDES) && note_is_older(ctx, NOTE_SAID, HIDDEN_SOON_MS);
-}
+/* A result does not stay in crm_mon. From Pacemaker 2.1.6 on it is hidden after the failure-timeout, which is 60 s, and every version deletes
+ * it when an earlier failure of the node expires. So an attribute takes over. The result cannot be renewed: a change of its entry makes
+ * Pacemaker elect a DC, and to return it again has the risks above. */
+#define LASTING_MS 50000
 
 struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 {
@@ -214,7 +209,7 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 		note_put(ctx, NOTE_SAID, said ? said : "");
 	else if (str_equal(text, "") && note_age_ms(ctx, NOTE_SAID) >= OVER_MS)
 		degraded_result_delete(ctx);
-	publish_problem(ctx, degraded && same && result_is_hidden_soon(ctx) ? verdict.reason : nullptr, false);
+	publish_problem(ctx, degraded && same && note_is_older(ctx, NOTE_SAID, LASTING_MS) ? verdict.reason : nullptr, false);
 	pending_tend(ctx, promoted, told);
 	return told ? verdict : well;
 }

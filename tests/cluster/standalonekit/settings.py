@@ -103,6 +103,18 @@ def elections(lab):
     return sum(node.run("cat /var/log/pacemaker/pacemaker.log", check=True).stdout.count("Populating nodes and starting an election") for node in lab.nodes)
 
 
+def lasts_in_attribute(lab):
+    """Pacemaker deletes a node's entry when an earlier failure there expires, so the entry alone does not do."""
+    def attributes():
+        return re.findall(r"db-problem\s*: (.*)", lab.on_live_node("crm_mon -1 -A").stdout)
+    wait_whole(lab)
+    with restored(lab, POLICY + "freeze"):
+        lab.on_live_node(POLICY + "ignore")
+        shown(lab, "with no-quorum-policy")
+        lab.wait_until(lambda: any("with no-quorum-policy" in text for text in attributes()), 75, "db-problem to have the message")
+    lab.wait_until(lambda: not attributes(), 45, "crm_mon to drop the problem")
+
+
 def outlasts_failure_timeout(lab):
     def screen():
         return lab.on_live_node("crm_mon -1 -A").stdout
@@ -158,6 +170,7 @@ TESTS = [
     ("promoted-max=2 is named, and the primary goes on", two_primaries_wanted),
     ("with promoted-max=2, a failover gives one primary", failover_with_two_wanted),
     ("two voting nodes without fencing are named", pair_without_fencing),
+    ("a problem that lasts stands in a node attribute too", lasts_in_attribute),
     ("each cluster property of this Pacemaker has been judged", all_properties_listed),
 ]
 PACEMAKER_3_TESTS = [("on Pacemaker 3, a problem that lasts stays in crm_mon beyond the failure-timeout", outlasts_failure_timeout)]
