@@ -369,6 +369,20 @@ TEST(a_list_keeps_its_items_in_order_and_ends_in_zeros)
 	assert_int_equal(numbers.count, 0);
 }
 
+TEST(a_long_list_is_moved_only_when_its_room_doubles)
+{
+	struct numbers numbers = {0};
+	size_t moves = 0;
+
+	for (size_t i = 0; i < 4000; i++) {
+		uintptr_t before = (uintptr_t)numbers.items;
+		list_add(&numbers, i);
+		moves += i >= 1000 && (uintptr_t)numbers.items != before;
+	}
+	assert_in_range(moves, 0, 2);
+	list_clear(&numbers);
+}
+
 TEST(an_item_may_be_made_of_its_list)
 {
 	struct numbers numbers = {0};
@@ -508,6 +522,7 @@ int main(void)
 	    cmocka_unit_test(more_fields_than_anybody_writes_are_refused),
 	    cmocka_unit_test(a_longer_line_than_anybody_writes_is_refused),
 	    cmocka_unit_test(a_list_keeps_its_items_in_order_and_ends_in_zeros),
+	    cmocka_unit_test(a_long_list_is_moved_only_when_its_room_doubles),
 	    cmocka_unit_test(an_item_may_be_made_of_its_list),
 	    cmocka_unit_test(a_list_that_was_allocated_otherwise_can_grow),
 	    cmocka_unit_test(the_parts_of_any_text_are_those_of_strtok),
