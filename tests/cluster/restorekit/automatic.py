@@ -113,10 +113,11 @@ def restore_meanwhile(lab):
 
 
 def long_position(lab):
-    """A stand-in for the command fails after it has printed a position as long as that of an old MySQL cluster."""
+    """A stand-in for the command fails after it has printed a position as long as that of an old MySQL cluster. With --if-due, the
+    command prints its position on standard output, and only what has gone wrong on standard error."""
     command = lab.node(1).run("command -v systole").stdout.strip()
     script = (f'#!/bin/sh\n[ "$2" = --if-due ] || exec {command}.real "$@"\n'
-              f'printf "db as of {"0-1-1," * 200}, from node1.\\nThe disk is full.\\n" >&2; exit 1\n')
+              f'printf "db as of {"0-1-1," * 200}, from node1.\\n"; echo "The disk is full." >&2; exit 1\n')
     try:
         for node in lab.nodes:
             node.run(f"mv {command} {command}.real; cat > {command}; chmod +x {command}", stdin=script, check=True)
