@@ -93,8 +93,6 @@ static inline void cluster_clone_clear(struct cluster_clone *clone)
 [[nodiscard]] int cluster_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err);
 /* Sets a private attribute of any node, and does not wait to see it. It then outlives the local node. */
 [[nodiscard]] int cluster_attr_give(const char *node, const char *name, const char *value, uint64_t deadline_ms, struct error *err);
-/* Has the local node's controller forget the resource's failures there, with their counts. Unlike a cleanup, this causes no probe. */
-[[nodiscard]] int cluster_failures_forget(const char *resource, const char *node, uint64_t deadline_ms, struct error *err);
 /* The local node's promotion score of the resource (attribute master-<resource>); NULL text deletes. Reads first, writes only a change. */
 [[nodiscard]] int cluster_score_set(const char *resource, const char *score, uint64_t deadline_ms, struct error *err);
 [[nodiscard]] int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_ms,

@@ -9,7 +9,7 @@
 /* The one symbol that the module exports: a const struct cluster_module. */
 #define CLUSTER_MODULE_SYMBOL "systole_cluster_module"
 #define CLUSTER_MODULE_VERSION                                                                                    \
-	MODULE_VERSION(20, sizeof(struct attr_value) + sizeof(struct attr_values) + sizeof(struct cluster_node) + \
+	MODULE_VERSION(19, sizeof(struct attr_value) + sizeof(struct attr_values) + sizeof(struct cluster_node) + \
 			       sizeof(struct cluster_nodes) + sizeof(struct cluster_clone))
 
 /* Results as in cluster.h; every call may block for ever. Pacemaker has it that an attribute without a value and one that was never
@@ -33,7 +33,6 @@ struct cluster_module {
 	int (*nodes_query)(const char *resource, struct cluster_nodes *ret_nodes, struct error *err);
 	int (*node_local)(char **ret_name, uint64_t *ret_id, struct error *err);
 	int (*node_purge)(const char *name, struct error *err);
-	int (*failures_forget)(const char *resource, const char *node, struct error *err);
 	/* A cluster property in a set of the same name; *ret_value NULL: none. */
 	int (*property_get)(const char *name, char **ret_value, struct error *err);
 	int (*property_put)(const char *name, const char *value, struct error *err);

@@ -106,8 +106,6 @@ cluster_la_SOURCES = \
 	src/io/cluster/cluster_cib.h \
 	src/io/cluster/cluster_cmap.c \
 	src/io/cluster/cluster_cmap.h \
-	src/io/cluster/cluster_failures.c \
-	src/io/cluster/cluster_failures.h \
 	src/io/hazards/cluster_hazards.c \
 	src/io/cluster/cluster_instances.c \
 	src/io/cluster/cluster_instances.h \

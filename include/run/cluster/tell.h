@@ -7,8 +7,6 @@
 
 /* The verdict of a recurring monitor as Pacemaker is to have it: each thing is told once. */
 struct verdict tell(struct context *ctx, enum role role, struct verdict verdict);
-/* Notes a probe's verdict for the first recurring monitor, and returns it. */
-struct verdict tell_probed(const struct context *ctx, struct verdict verdict);
 /* Deletes from the CIB the degraded monitors that a stop has cancelled, and that Pacemaker would keep as pending. */
 void tell_stopped(struct context *ctx);
 /* Pacemaker does not know what is here: of what it was told it may have forgotten everything. */

@@ -43,7 +43,6 @@ static const struct {
     [OPERATION_MANAGED] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the meta attributes of"},
     [OPERATION_NODE_LOCAL] = {"Pacemaker's controller (pacemaker-controld)", "asking which node this is"},
     [OPERATION_NODE_PURGE] = {"Pacemaker's controller (pacemaker-controld)", "forgetting the node"},
-    [OPERATION_FAILURES_FORGET] = {"Pacemaker's controller (pacemaker-controld)", "forgetting the failures of"},
     [OPERATION_NODES] = {"Pacemaker's CIB manager (pacemaker-based)", "listing the nodes"},
     [OPERATION_PROPERTY_GET] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the property"},
     [OPERATION_PROPERTY_PUT] = {"Pacemaker's CIB manager (pacemaker-based)", "setting the property"},
@@ -307,13 +306,6 @@ int cluster_node_purge(const char *name, uint64_t deadline_ms, struct error *err
 	_cleanup_message_ struct message reply = {0};
 
 	return call(OPERATION_NODE_PURGE, 0, name, nullptr, &reply, deadline_ms, err);
-}
-
-int cluster_failures_forget(const char *resource, const char *node, uint64_t deadline_ms, struct error *err)
-{
-	_cleanup_message_ struct message reply = {0};
-
-	return call(OPERATION_FAILURES_FORGET, 0, resource, node, &reply, deadline_ms, err);
 }
 
 int cluster_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, uint64_t deadline_ms, struct error *err)

@@ -20,7 +20,6 @@
 #include "cluster_attrd.h"
 #include "cluster_cib.h"
 #include "cluster_cmap.h"
-#include "cluster_failures.h"
 #include "cluster_instances.h"
 #include "io/cluster_hazards.h"
 #include "io/cluster_settings.h"
@@ -379,7 +378,6 @@ __attribute__((visibility("default"))) const struct cluster_module systole_clust
     .nodes_query = pacemaker_nodes_query,
     .node_local = pacemaker_node_local,
     .node_purge = pacemaker_node_purge,
-    .failures_forget = pacemaker_failures_forget,
     .property_get = pacemaker_property_get,
     .property_put = pacemaker_property_put,
     .cib = pacemaker_cib,

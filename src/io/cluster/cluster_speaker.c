@@ -140,8 +140,6 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		return 0;
 	case OPERATION_NODE_PURGE:
 		return module->node_purge(name, err);
-	case OPERATION_FAILURES_FORGET:
-		return module->failures_forget(name, value, err);
 	case OPERATION_NODES:
 		return answer_nodes(module, value, reply, err);
 	case OPERATION_PROPERTY_GET:

@@ -421,7 +421,7 @@ static struct verdict probe(struct context *ctx)
 	const struct verdict result = chores_run(&monitor, true);
 	if (result.code == OCF_NOT_RUNNING)
 		first_probe_explain(ctx);
-	return tell_probed(ctx, result);
+	return result;
 }
 
 static struct verdict recurring_monitor(struct context *ctx)

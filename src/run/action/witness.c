@@ -114,7 +114,7 @@ static struct verdict witness_monitor(struct context *ctx)
 	ctx->patience_ms = clock_now_ms() + PATIENCE_MS;
 	struct verdict verdict = run_loop(ctx, decide_witness, LOOK_PEERS, &facts);
 	if (!ctx->config.instance.interval_ms)
-		return tell_probed(ctx, verdict.code == OCF_DEGRADED ? verdict_done(OCF_SUCCESS, "%s", "") : verdict);
+		return verdict.code == OCF_DEGRADED ? verdict_done(OCF_SUCCESS, "%s", "") : verdict;
 	if (!witness_is_marked(ctx, false))
 		return verdict_because(REASON_WITNESS_WITHOUT_VOTE, OCF_NOT_RUNNING,
 				       "the node attribute systole-%s-witness is gone: this node is restarted as a database node",

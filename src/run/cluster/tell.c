@@ -9,8 +9,6 @@
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/verdict.h"
-#include "io/cluster.h"
-#include "io/log.h"
 #include "io/proc_program.h"
 #include "run/cluster/permanent.h"
 #include "run/cluster/publish.h"
@@ -152,21 +150,6 @@ static void pending_tend(const struct context *ctx, bool promoted, bool degraded
 	pending_delete(ctx, promoted ? NOTE_DEGRADED_REPLICA : NOTE_DEGRADED_PRIMARY);
 }
 
-/* Pacemaker keeps a probe that has found the resource running as a failure, which crm_mon does not show. That entry lacks the list of
- * reloadable parameters, so a change of any parameter would restart the server. The first monitor has it forgotten, before it tells anything.
- * After a change of the role, Pacemaker looks at that entry no more. */
-static void probe_result_forget(const struct context *ctx, enum ocf_code well)
-{
-	const struct instance *instance = &ctx->config.instance;
-	struct error err = {0};
-	if (note_exists(ctx, NOTE_FOUND_RUNNING) != PRESENCE_YES)
-		return;
-	bool has_same_role = note_number(ctx, NOTE_FOUND_RUNNING) == well;
-	note_remove(ctx, NOTE_FOUND_RUNNING);
-	if (has_same_role && cluster_failures_forget(instance->resource, instance->node, ctx->deadline_ms, &err))
-		log_warning("a change of any parameter may restart this server: %s", err.sentence);
-}
-
 /* After a promotion, replicas need a moment to connect, to acknowledge and to catch up. */
 #define SETTLING_MS 10000
 
@@ -210,7 +193,6 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 		pending_tend(ctx, promoted, false);
 		return well;
 	}
-	probe_result_forget(ctx, well.code);
 	if (teller == TELLER_LOST && !degraded)
 		verdict = verdict_because(REASON_MONITOR_RESUMED, promoted ? OCF_DEGRADED_PROMOTED : OCF_DEGRADED,
 					  "Pacemaker had stopped the frequent monitor; this result restarts it, no action needed");
@@ -232,19 +214,8 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 	return told ? verdict : well;
 }
 
-struct verdict tell_probed(const struct context *ctx, struct verdict verdict)
-{
-	const struct instance *instance = &ctx->config.instance;
-	bool promoted = verdict.code == OCF_RUNNING_PROMOTED || verdict.code == OCF_DEGRADED_PROMOTED;
-	bool is_running = promoted || verdict.code == OCF_SUCCESS || verdict.code == OCF_DEGRADED;
-	if (is_running && instance->clustered && !instance->by_hand)
-		note_putf(ctx, NOTE_FOUND_RUNNING, "%d", promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS);
-	return verdict;
-}
-
 void tell_stopped(struct context *ctx)
 {
-	note_remove(ctx, NOTE_FOUND_RUNNING);
 	publish_problem(ctx, nullptr, true);
 	pending_delete(ctx, NOTE_DEGRADED_PRIMARY);
 	pending_delete(ctx, NOTE_DEGRADED_REPLICA);
@@ -253,8 +224,6 @@ void tell_stopped(struct context *ctx)
 void tell_anew(struct context *ctx)
 {
 	published_forget(ctx);
-	if (!ctx->config.instance.by_hand)
-		note_remove(ctx, NOTE_FOUND_RUNNING);
 	publish_problem(ctx, nullptr, true);
 	note_remove(ctx, NOTE_SAID);
 }

@@ -158,7 +158,6 @@ static const struct {
     [NOTE_REMEDY] = {STORE_BOOT, "copy-remedy", "how many bytes at the end of copies-failed say what to do"},
     [NOTE_ROUND] = {STORE_BOOT, "round", "the epoch of the election under way in which this node is the candidate"},
     [NOTE_SAID] = {STORE_BOOT, "said", "the sentence that crm_mon shows of this node"},
-    [NOTE_FOUND_RUNNING] = {STORE_BOOT, "found-running", "the role that a probe has found, while Pacemaker keeps that as a failure"},
     [NOTE_PROBLEM] = {STORE_BOOT, "problem", "the same once it has lasted, as published for crm_mon", .max = 1024},
     [NOTE_SERVER_MARKER] = {STORE_BOOT, "server", "the process of the server"},
     [NOTE_SESSIONS] = {STORE_BOOT, "sessions", "the last session of the server's time as the primary"},
