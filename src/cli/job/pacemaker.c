@@ -7,6 +7,7 @@
 #include "cli/job/local_node.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
+#include "cli/view/judge.h"
 #include "core/setup/nodelist.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
@@ -241,6 +242,28 @@ void reload_wait(struct job *job)
 {
 	if (pacemaker_settle(job, "5s"))
 		puts("Pacemaker is still busy after 5 s (crm_mon -1 shows with what). Going on.");
+}
+
+bool reload_restarts_server(const struct job *job)
+{
+	const char *name = job->database->name;
+	array_each (node, job->database->nodes, job->database->count) {
+		_cleanup_free_ char *probe =
+		    overview_find(&job->overview,
+				  "string(//node_state[@uname='%s']//lrm_rsc_op[@id='%s_last_failure_0'][@operation_key='%s_monitor_0']"
+				  "[@call-id=../lrm_rsc_op[@id='%s_last_0']/@call-id]/@id)",
+				  node->name, name, name, name);
+		if (probe && node->online && !node->stopped && !node_is_witness(node))
+			return true;
+	}
+	return false;
+}
+
+void reload_announce(const struct job *job)
+{
+	if (reload_restarts_server(job))
+		job_say("After a cleanup or a refresh, Pacemaker restarts servers for this change, all at once. To avoid that, "
+			"first run: systole restart");
 }
 
 /* Reads a line of `crm_node --list`, and tells whether it names a node that is no member. A node that was never seen has no state. */

@@ -78,3 +78,8 @@ int pacemaker_settle(struct job *job, const char *timeout);
 /* Waits up to five seconds until Pacemaker has finished reloading a parameter. Until then it takes the primary for a replica, and would promote
  * another node without a demotion, which is a failover. */
 void reload_wait(struct job *job);
+/* Tells whether Pacemaker would restart a server for a parameter that is reloadable. It does so where the last that it knows of the server is
+ * a probe that has found it running, as at a cleanup or a refresh: that result lacks the list of such parameters. */
+bool reload_restarts_server(const struct job *job);
+/* Says so, if it would, before a command that sets such a parameter asks for confirmation. */
+void reload_announce(const struct job *job);

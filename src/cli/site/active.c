@@ -109,6 +109,7 @@ int active_prepare(struct job *job)
 	    site_nodes_check(job, &work.nodes) || site_address_choose(job, &work.address) || credentials_extend(job, &work) ||
 	    parameters_choose(job, &work))
 		return -1;
+	reload_announce(job);
 	job_leaves(job, "Writes go on. " JOB_AGAIN);
 	job_add(job, account_create, &work, database_primary(job->database)->name, "Create the account of the section [site]");
 	site_address_add(job, &work.address);

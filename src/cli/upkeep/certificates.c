@@ -108,6 +108,7 @@ static int names_add_step(struct job *job, const struct authority *authority, st
 		return job_fail(job, "--names takes DNS names or IP addresses without a port, separated by blanks or commas");
 	if (authority_is_foreign(authority))
 		return job_fail(job, "the certificates are of your own CA, so that has to add the names");
+	reload_announce(job);
 	job_add(job, names_store, nullptr, nullptr, "Store the names in the parameter certificate_names%s%s",
 		config->certificate_names ? ", in place of: " : "", OR_EMPTY(config->certificate_names));
 	str_set(&config->certificate_names, job->request->names);

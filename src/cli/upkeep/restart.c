@@ -361,11 +361,15 @@ int restart_command(struct job *job)
 		return election_unblock(job);
 	if (request->set && parameters_parse(job, &restart.parameters))
 		return -1;
-	if (reload_suffices(job, &restart.parameters)) {
+	bool is_reloadable = reload_suffices(job, &restart.parameters);
+	if (is_reloadable && !reload_restarts_server(job)) {
 		job_leaves(job, "The parameters are set on all nodes or on none. " JOB_AGAIN);
 		job_add(job, parameters_reload, &restart.parameters, nullptr, "Set %s, which needs no restart", request->set);
 		return job_run(job) ? -1 : job_say("Done: no server was restarted.");
 	}
+	if (is_reloadable)
+		job_say(
+		    "After a cleanup or a refresh, Pacemaker would restart servers for this change, all at once. They take turns instead.");
 	if (request->reboot && job->overview.count > 1)
 		return job_fail(job,
 				"the cluster has several databases: reboot each node yourself, when `systole may-stop` allows it for all");

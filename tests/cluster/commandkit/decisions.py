@@ -16,10 +16,11 @@ attrd_updater --query --all --name systole-db-fill | grep -q 'value="yes"' && ki
 
 @contextlib.contextmanager
 def by_hand_only(lab):
-    """No node is filled before a person has said so."""
-    set_parameter(lab, "provision", "manual")
+    """No node is filled before a person has said so. Yields the primary: after an earlier cleanup, the parameter costs a restart."""
+    code, text = systole(lab, wait_whole(lab), "restart", "--yes", "--set", "provision=manual")
+    check(code == 0, text)
     try:
-        yield
+        yield wait_whole(lab)
     finally:
         set_parameter(lab, "provision", None)
         lab.on_live_node("crm_resource --wait", timeout=120)        # during the reload no node counts as promoted
@@ -27,11 +28,10 @@ def by_hand_only(lab):
 
 def rebuilt(lab):
     """It says what only the node has, refuses without need or without a word, and then the node has everything."""
-    primary = wait_whole(lab)
-    written = others(lab, primary)[0]
-    code, text = systole(lab, primary, "rebuild", written, "--yes")
-    check(code == 1 and "has found nothing wrong with its data" in plain(text), text)
-    with by_hand_only(lab):
+    with by_hand_only(lab) as primary:
+        written = others(lab, primary)[0]
+        code, text = systole(lab, primary, "rebuild", written, "--yes")
+        check(code == 1 and "has found nothing wrong with its data" in plain(text), text)
         diverge(lab, written)
         says(lab, primary, "diverged", "why", written)
         code, text = systole(lab, primary, "rebuild", written)
@@ -44,9 +44,8 @@ def rebuilt(lab):
 
 def disturbed(lab):
     """Its data stays while a node is missing that would have to have everything. Once the command has asked, it is not needed any more."""
-    primary = wait_whole(lab)
-    written, other = others(lab, primary)
-    with by_hand_only(lab):
+    with by_hand_only(lab) as primary:
+        written, other = others(lab, primary)
         schema = diverge(lab, written)
         says(lab, primary, "diverged", "why", written)
         with switched_off(lab, other):

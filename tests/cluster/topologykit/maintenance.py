@@ -3,7 +3,7 @@ import re
 import time
 
 from suite import Trial, check
-from durabilitykit.look import others, set_parameter, set_parameters, wait_acknowledging, wait_for_sentence
+from durabilitykit.look import others, set_parameter, wait_acknowledging, wait_for_sentence
 from labkit import process
 from labkit.resources import CREDENTIALS
 from labkit.shell import read_text, write_text
@@ -11,7 +11,6 @@ from topologykit.reads import wait_for_attribute
 
 LONGEST = 1.0           # nothing happens to them, but Pacemaker starts three times on two processors
 LATE_S = 6.0            # every replica has lost its source, and is connected anew by its monitor
-FAILURE_TIMEOUT_S = 60
 UNTOUCHED_S = 8         # several monitors
 AGENT = "/usr/lib/ocf/resource.d/systole/mysql"
 # The node's init starts both once; what it does is done again.
@@ -180,7 +179,7 @@ def rolling_upgrade(lab):
 
 
 def reloaded(lab):
-    """Pacemaker compares with the parameters of a probe then, and not with those of a start."""
+    """Pacemaker compares with the parameters of a probe then, and not with those of a start. This holds within the failure-timeout."""
     wait_acknowledging(lab)
     before = servers(lab)
     for days in range(2, 8):
@@ -192,20 +191,7 @@ def reloaded(lab):
         check(servers(lab) == before, f"a server was restarted for change {days - 1}: {before}, then {servers(lab)}")
 
 
-def reloaded_later(lab):
-    """Within the failure-timeout, Pacemaker itself drops the result of a probe when a parameter changes. Afterwards it does not."""
-    wait_acknowledging(lab)
-    before = servers(lab)
-    lab.on_live_node(["crm_resource", "--refresh", "--resource", "db"], timeout=60)
-    lab.wait_settled(120, failures_ok=True)
-    time.sleep(FAILURE_TIMEOUT_S + 5)
-    for value in ("8d", None):
-        set_parameters(lab, binlog_keep=value)
-    check(servers(lab) == before, f"a server was restarted: {before}, then {servers(lab)}")
-
-
-TESTS = [("a parameter that needs no restart needs none after a cleanup", reloaded),
-         ("a parameter that needs no restart needs none a minute after a refresh", reloaded_later),
+TESTS = [("a parameter that needs no restart needs none just after a cleanup", reloaded),
          ("Pacemaker and the agent are replaced under running servers", upgraded),
          ("in maintenance mode nothing is recovered", unattended),
          ("in maintenance mode replication that was stopped by hand stays so", left_alone(lambda lab: hands_off(lab, True), lambda lab: hands_off(lab, False))),

@@ -1,12 +1,17 @@
 """Upkeep of single nodes: `restart NODE`, `restart --set` without a restart, `rebuild --force`, `check --ssh`, and the choice of a switchover."""
 import json
+import time
 
 from suite import Trial, check, check_law
 
+from commandkit.ask import plain
 from durabilitykit.look import others
 from labkit.resources import LAB_CNF
 
 from .command import ends, ready
+from .restarts import restarted
+
+FAILURE_TIMEOUT_S = 60
 
 
 def servers(lab):
@@ -24,6 +29,20 @@ def one_node(lab):
     for name, value in (("max_lag", "77s"), ("provision_rate", "900")):
         check(lab.on_live_node(f"crm_resource --resource db --get-parameter {name}").stdout.strip() == value, f"{name} is not set")
     return "\n" + text
+
+
+def after_refresh(lab):
+    """Once the result of a probe has expired, Pacemaker restarts its server for any parameter."""
+    ready(lab)
+    lab.on_live_node(["crm_resource", "--refresh", "--resource", "db"], timeout=60)
+    time.sleep(FAILURE_TIMEOUT_S + 5)
+    text = restarted(lab, "--set", "max_lag=78s")
+    check("They take turns instead" in plain(text), text)
+    ready(lab)
+    before = servers(lab)
+    ends(lab, 1, 0, "no server was restarted", "restart", "--yes", "--set", "max_lag=77s")
+    check(servers(lab) == before, "the next change has cost a restart too")
+    return text
 
 
 def misspelt(lab):
@@ -87,6 +106,7 @@ def preferred(lab):
 
 
 TESTS = [("one node is restarted, and none for a reloadable parameter", one_node),
+         ("after a refresh the servers take turns for a reloadable parameter", after_refresh),
          ("a misspelt option on another node is found before any server stops", misspelt),
          ("a login that leads to another node is refused", wrong_machine),
          ("a replica that looks well is rebuilt by force, and its data saved", forced),
