@@ -470,6 +470,8 @@ static int old_resync(const struct job_step *step)
 static int old_primary_name(const struct job_step *step)
 {
 	struct survey *survey = step->data;
+	if (outside_nodes_admit(survey->links[OLD], &step->job->err) || survey_connect(survey, OLD))
+		return error_wrap(&step->job->err, "%s", survey->seen.servers[OLD].name);
 	return old_primary_store(survey, survey->named);
 }
 

@@ -6,6 +6,7 @@
 #include "run/node/marks.h"
 #include "run/observe/observe_server.h"
 #include "run/server/accounts.h"
+#include "run/tls/peer_session.h"
 #include "run/tls/tls_mode.h"
 
 enum {
@@ -152,6 +153,19 @@ int outside_follow(struct context *link, const struct context *source, const cha
 		       context_do(link, STATEMENT_RESUME_REPLICATION, err, nullptr)
 		   ? -1
 		   : 0;
+}
+
+int outside_nodes_admit(struct context *link, struct error *err)
+{
+	const char *user = link->credentials.replication.user;
+	if (account_demand_ask(link, link->sql, user) != DEMAND_NODE)
+		return 0;
+	bool encrypts = link->config.tls == TLS_ENCRYPT || link->config.tls == TLS_VERIFY;
+	bool failed =
+	    context_do(link, STATEMENT_NO_BINLOG, err, nullptr) || context_do(link, STATEMENT_AGENT_WRITES, err, nullptr) ||
+	    context_do(link, STATEMENT_ACCOUNT_REQUIRE, err, "user", user, "require", encrypts ? "REQUIRE SSL" : "REQUIRE NONE", nullptr);
+	context_disconnect(link); /* what follows must be logged */
+	return failed ? error_wrap(err, "letting the nodes log in as %s", user) : 0;
 }
 
 int outside_attach(struct context *replica, struct context *primary, const char *host, uint64_t port, struct error *err)

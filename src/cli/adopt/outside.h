@@ -30,6 +30,9 @@ char *outside_value(struct context *link, enum statement statement, const char *
  * does not wait. The source's certificate is not verified, even with tls=verify. */
 [[nodiscard]] int outside_follow(struct context *link, const struct context *source, const char *host, uint64_t port,
 				 const struct account *account, struct error *err);
+/* Takes the demand for a node's certificate off the replication account. A server that has run under Systole keeps that demand, but has no
+ * CA to verify one with. This is not logged. It lifts super_read_only, and may end the link's session. */
+[[nodiscard]] int outside_nodes_admit(struct context *link, struct error *err);
 /* Gives the primary the account systole_follower with a new password, makes the read-only replica replicate from host with it, and waits
  * until it has caught up. Fails after 30 s without progress. */
 [[nodiscard]] int outside_attach(struct context *replica, struct context *primary, const char *host, uint64_t port, struct error *err);
