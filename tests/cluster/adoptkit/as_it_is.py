@@ -78,8 +78,12 @@ def named_by_check(lab):
     before.options_add(lab, "node2", "server_id = 101\n")
     says(lab, 2, "would start with 101, which node1.site.test has", "check")
     roles_grant(lab, "node1")
-    if not before.is_mysql(lab):
-        says(lab, 2, "'deputy'@'%' (by the role owner)", "check")
+    lab.wait_in_sync()
+    # Such an account cannot write on a replica, so there is nothing to name.
+    done = lab.node(1).run([lab.flavour.client, "--no-defaults", "-h", lab.node(3).name, "-u", "deputy", "-pSecond-in-line-2", "-e",
+                            "INSERT INTO lab.writes VALUES (2, 0, 'lost')"])
+    check_law("1290" in done.stderr, f"a replica has not refused a write: {done.stderr}")
+    check("deputy" not in (text := systole(lab, 2, "check")[1]), text)
 
 
 def old_copy(lab):

@@ -39,7 +39,8 @@ def options_drop(lab, name, begins):
 
 
 def start(lab, name):
-    lab.node(name).run(f"setsid {lab.flavour.daemon} --defaults-file={LAB_CNF} --user=mysql --datadir={lab.datadir} --socket={SOCKET} --pid-file={PID} "
+    """As the system's service does, which allows a server more open files than a login has."""
+    lab.node(name).run(f"ulimit -n $(ulimit -Hn); setsid {lab.flavour.daemon} --defaults-file={LAB_CNF} --user=mysql --datadir={lab.datadir} --socket={SOCKET} --pid-file={PID} "
                        "--log-error=/var/log/mysql/own.log < /dev/null > /dev/null 2>&1 &", check=True)
     lab.wait_until(lambda: lab.sql(name, "DO 0", check=False).ok, 60, f"the own server of {name}", interval=0.2)
 
