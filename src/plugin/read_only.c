@@ -69,7 +69,8 @@ static bool keeps_privileges(const struct session *session, const struct sender 
 {
 	if (!opt_readonly || sender->is_server)
 		return true;
-	if (sender->is_local && (sender->is_declared || !thd_test_options(session, OPTION_LOGS_BINARY)))
+	bool is_unlogged = !thd_test_options(session, OPTION_LOGS_BINARY);
+	if (sender->is_local ? sender->is_declared || is_unlogged : sender->is_declared && is_unlogged)
 		return true;
 	return statement->text && statement->text != ended_text && statement_is_upkeep(statement->text, statement->length);
 }

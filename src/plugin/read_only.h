@@ -4,7 +4,8 @@
  * refuse whatever they refuse an ordinary account, in stored routines and prepared statements too. These keep their privileges:
  *  1. the server's own threads, such as the appliers;
  *  2. at the unix socket, Systole's sessions, and those with sql_log_bin=0, such as mariadb-upgrade's;
- *  3. statements of upkeep, such as the one that switches read_only off.
+ *  3. over the network, Systole's sessions with sql_log_bin=0, as when an adoption suspends events;
+ *  4. statements of upkeep, such as the one that switches read_only off.
  * This guards against mistakes. It is no barrier to somebody who has these privileges. */
 #pragma once
 
